@@ -15,5 +15,5 @@ export function bucketOptions(command: Command): Command {
     .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
     .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, one per line')
     .option('--with-session-token', 'for temporary keys: also ask for their session token, or read it as a third line')
-    .option('--aws-profile <name>', 'use the keys that this profile stores in ~/.aws, and follow their changes');
+    .option('--aws-profile <name>', 'use the keys of this AWS profile in ~/.aws; if the keys change there, Vouchsafe uses the new ones');
 }

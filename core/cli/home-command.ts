@@ -7,6 +7,6 @@ export function homeCommand(parent: Command, name: string, description: string, 
   return parent
     .command(name, options)
     .description(description)
-    .requiredOption('--home <folder>', options.home ?? 'your home')
+    .requiredOption('--home <folder>', options.home ?? 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 }

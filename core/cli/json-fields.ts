@@ -224,7 +224,7 @@ const ownEntry = {
   ...optional({ buyers: list({ ...listingBuyerView.shape, earned: weiAndCoins, buyerName }), earned: weiAndCoins }),
 };
 const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/scripts.md#amounts).';
-const withEarnings = `${withPrice} So is \`earned\`.`;
+const withEarnings = `${withPrice} \`earned\` is in wei too.`;
 const order = { ...orderView.shape, ownerName };
 const source = {
   ...sourceView.shape,
@@ -559,7 +559,7 @@ const declarations = {
       archived: flag.optional(),
       sealed: flag.optional(),
     },
-    'A part follows its source, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-build-of-010). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-build-of-010). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {
@@ -572,7 +572,7 @@ const declarations = {
       removedReadings: messages,
       obstacle: errorView.nullable(),
     },
-    '`offers` is their number. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null.',
+    '`offers` is the number of offers. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null.',
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },
@@ -838,7 +838,7 @@ const declarations = {
   ),
   'share list': list(
     { ...shared, state: z.enum([...share.state.options, ...invitation.state.options]), ...optional(ownerSide), ...optional(partnerSide) },
-    'By its `side`, an entry has the fields of `share confirm` or of `share accept`.',
+    'An entry has the fields of `share confirm` if you send the data, and those of `share accept` if you receive it. `side` says which.',
   ),
   'share confirm': object(share),
   'share save': object(savedShare),

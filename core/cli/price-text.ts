@@ -5,3 +5,9 @@ export const describePrice = (wei: string) => (isFree(wei) ? 'free' : `${rounded
 
 /** Free deliveries cost a few wei each, so a sum that rounds to zero is shown as "nothing". */
 export const describeSum = (wei: string) => (roundsToZero(wei) ? 'nothing' : `${roundedCoins(wei)} coins`);
+
+/** Formats a sum as the next field of a line. The field is left out if no money has moved, as with a free share or fleet. */
+export const sumField = (label: string, wei: string) => (roundsToZero(wei) ? '' : `  ${label}: ${describeSum(wei)}`);
+
+/** The JSON calls a delivered period "sold" or "paid" even if it was free. Text output uses a word that fits both cases. */
+export const periodState = (state: string) => (state === 'sold' || state === 'paid' ? 'delivered' : state);

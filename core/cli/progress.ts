@@ -5,5 +5,6 @@ import { printMessage } from './output.ts';
 export function printProgress({ step, state, count, faultyProxy }: Progress): void {
   if (state !== undefined) printMessage(state);
   if (count !== undefined && count.total > 0) printMessage(`  ${step} ${count.done} of ${count.total}`);
-  if (faultyProxy !== undefined) printMessage(`Proxy ${faultyProxy} sent invalid data, which was not used. Tell the network's operator.`);
+  if (faultyProxy !== undefined)
+    printMessage(`Storage node ${faultyProxy} sent invalid data, which was not used. Tell the network's operator.`);
 }

@@ -35,8 +35,8 @@ const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly re
     remedy: say`Start or restore the other companies' nodes. The validator then continues by itself.`,
   },
   'votes-lost': {
-    what: say`An older release has muted a validator, because it lacks its earlier votes.`,
-    remedy: say`Update Vouchsafe on that computer. If the validator stays mute, restore its backup again, or replace it.`,
+    what: say`A validator runs an older version of Vouchsafe, and does not vote because it has lost the record of its earlier votes.`,
+    remedy: say`Update Vouchsafe on that computer. If the validator still does not vote, restore its backup again, or replace it.`,
   },
   unwritable: {
     what: say`A validator cannot write to its disk, so it cannot vote.`,

@@ -14,7 +14,7 @@ import { exportedView, exportFields, periodFinding, subscriptionView } from './s
 
 export const MACHINES_MAX = 1000;
 
-export const fleetOnChain = say`Every member can see on the chain how many feeds you buy, from which member addresses, and in which periods each has data. This reveals the size of the fleet, and when its machines run. Your names for the machines stay private.`;
+export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, from which member addresses, and in which periods each has data. This reveals the size of the fleet, and when its machines run. Your names for the machines stay private.`;
 
 const name = shortName.overwrite(visibleLine);
 const fleetRef = z.strictObject({ name });

@@ -128,16 +128,25 @@ export const supplyView = z.strictObject({
 });
 export type SupplyView = z.infer<typeof supplyView>;
 
-export const takenRemedy = say`Somebody else has used it too, so your machines do not join. Call the maker, who can issue the file again.`;
-export const secondUseNote = say`Somebody else has tried your invitation, and has joined nothing. If that was your own gateway, sign the file for it.`;
+export const takenRemedy = say`Somebody else has also used this invitation, so your machines cannot join the fleet. Call the maker, and ask for a new invitation.`;
+export const secondUseNote = say`Somebody else has tried to accept your invitation, but could not add any machines. If that was your own gateway, sign the invitation for the gateway first.`;
 
 /** Why a home in one of these states can add no machine. */
 export const supplyProblems: Readonly<Partial<Record<SupplyView['state'], { readonly what: Sentence; readonly remedy: Sentence }>>> = {
   joining: { what: say`Your membership is not approved yet.`, remedy: say`The invitation is stored. Add the machines after the approval.` },
-  'needs-role': { what: say`Your membership lacks the owner's role.`, remedy: say`Add that role, and then add the machines.` },
-  delegated: { what: say`Your delegates supply this fleet.`, remedy: say`Add the machines in the home of a delegate.` },
+  'needs-role': {
+    what: say`To send data, you need the owner's role, which your membership does not have yet.`,
+    remedy: say`Add that role, and then add the machines.`,
+  },
+  delegated: {
+    what: say`Your delegates, such as a gateway, send the data to this fleet.`,
+    remedy: say`Add the machines in the home of a delegate.`,
+  },
   taken: { what: say`This invitation was used twice.`, remedy: takenRemedy },
-  withdrawn: { what: say`This invitation was withdrawn.`, remedy: say`To supply the fleet again, ask the maker for a new file.` },
+  withdrawn: {
+    what: say`This invitation was withdrawn.`,
+    remedy: say`To send data to the fleet again, ask the maker for a new invitation.`,
+  },
 };
 
 /** A command may give the beginning of the id, or the fleet's name. */

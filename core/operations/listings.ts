@@ -33,8 +33,8 @@ export type Admitted = z.infer<typeof admitted>;
 
 export function refusalEffect(admits: Admitted): LocalizedText {
   if (admits === 'all')
-    return say`A refusal binds one pseudonym. The same member can still buy with another pseudonym, because the listing is public.`;
-  return say`A refusal binds one pseudonym. New pseudonyms need your approval, and your other buyers stay.`;
+    return say`A refusal applies only to this pseudonym of the buyer. The same member can still buy with another pseudonym, because the listing is public.`;
+  return say`A refusal applies only to this pseudonym of the buyer. Any new pseudonym needs your approval. Your other buyers are not affected.`;
 }
 
 /** The owner's consent that the app's delegate sells a copy while the app is locked. The app's main process handles it. */

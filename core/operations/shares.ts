@@ -68,10 +68,10 @@ export type ShareReadersView = z.infer<typeof shareReadersView>;
 
 /** What sealing does not hide or prevent. Both sides read this before they agree. */
 export const limitsOfSealing = [
-  say`Members still see all trades: who delivers to whom, when, and roughly how much.`,
-  say`Partners know each other's address. So each can count the other's further partners, and see at which hours they deliver.`,
-  say`The operator can hide that a delegate was revoked. From a restored home, it can hide that a share has ended.`,
-  say`An installer from the operator must be trusted like the operator.`,
+  say`Other members of the network can still see who sends data to whom, when, and roughly how much.`,
+  say`You and your partner know each other's member address. Each of you can therefore see how many other partners the other has, and at which hours data is sent.`,
+  say`A dishonest operator could hide that a stolen gateway or other delegate was revoked, so the thief would keep getting data. After you restore a backup, the operator could also hide that a share has ended.`,
+  say`If you got Vouchsafe's installer from the operator, you must trust the operator, because a modified app could read your data.`,
 ];
 
 const sharedData = z.strictObject({

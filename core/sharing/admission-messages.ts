@@ -73,7 +73,7 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
     'ADMISSION_REFUSED',
     {
       what: refusalWords[reason],
-      consequence: 'It has not admitted you. The operator has your application.',
+      consequence: 'This invitation has not made you a member. The operator has your application.',
       remedy: 'Call the sender, and ask for the approval of your application.',
     },
     { data: { reason } },
@@ -82,7 +82,7 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
 
 export function admissionsUnsupported(): AppError {
   return new AppError('ADMISSIONS_UNSUPPORTED', {
-    what: 'Your authority runs an older version of Vouchsafe, which cannot admit in advance.',
+    what: 'Your authority runs an older version of Vouchsafe, which cannot issue invitations to join.',
     consequence: 'Nothing was changed.',
     remedy: 'Restart the network or node with this version, then repeat the step.',
   });
@@ -90,7 +90,7 @@ export function admissionsUnsupported(): AppError {
 
 export function needsHandOver(): AppError {
   return new AppError('ADMISSION_NEEDS_HAND_OVER', {
-    what: 'An invitation carries coins only after the hand-over. Until then, only your own key can pay them, and no service has that key.',
+    what: 'An invitation can include starting coins only after you have handed the treasury over to your authority. Until then, only your own key can pay them, so they cannot be sent automatically.',
     consequence: 'No invitation was made.',
     remedy:
       'Invite without coins, and send them once the member has joined. Or make the permanent hand-over first, with `vouchsafe authorities change --renew`.',

@@ -371,7 +371,7 @@ export function readNetworkFile(text: string): SignedNetwork {
 
 function verifyNetworkFile(text: string): SignedNetwork {
   const refuse = (code: ErrorCode, what: Sentence, remedy: Sentence): never => {
-    throw new AppError(code, { what, consequence: 'Nothing was joined and nothing was changed.', remedy });
+    throw new AppError(code, { what, consequence: 'You have not joined the network, and nothing was changed.', remedy });
   };
   if (text.length > NETWORK_FILE_BYTES_MAX)
     refuse('NETWORK_FILE_MALFORMED', say`The file is far larger than a network file.`, say`Ask the operator for the network file.`);

@@ -40,6 +40,6 @@ export function rolesUnsupported(): AppError {
   return new AppError('ROLES_UNSUPPORTED', {
     what: 'An authority of this network runs an older version of Vouchsafe, which cannot add a role.',
     consequence: 'The membership stays as it is.',
-    remedy: "Ask the PKG's operator to update Vouchsafe, then repeat the step.",
+    remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
   });
 }

@@ -115,7 +115,7 @@ test('a paid period that the table lacks is marked, with its reason', async () =
   await hands.select('Destination', 'CSV file');
   await hands.agree('Choose the file');
   await window
-    .getByText('Your table lacks 1 of the paid periods. The data of this purchase is deleted')
+    .getByText('Your table lacks 1 of the delivered periods. The data of this purchase is deleted')
     .filter({ visible: true })
     .first()
     .waitFor();

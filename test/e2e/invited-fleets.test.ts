@@ -145,7 +145,7 @@ test('a newcomer compares one code before it can join, and is led to a source', 
   await press('Choose a file');
   await type({ 'Maker’s code': '1234' });
   await press('Compare the code');
-  await sees(customer, 'This invitation has another code.');
+  await sees(customer, 'The code that you entered does not match this invitation.');
   await picture(customer, 'invited-code');
   const links = await ask(window, 'app.links', {});
   const { fleet: secrets, admission } = readFleetInvitation(readFileSync(acmeFile, 'utf8'));
@@ -314,7 +314,7 @@ test('a gateway is a second use until the app signs the file for it, and the cus
   await supplied();
   await open('Shares');
   await openRow(/Presses/);
-  await sees(customer, /^Somebody else has tried your invitation/);
+  await sees(customer, /^Somebody else has tried to accept your invitation/);
   const signed = join(folder, 'hall.vouchsafe-invitation');
   await willSaveTo(app, signed);
   await pick('More for all machines', 'Sign the file for Hall 2');

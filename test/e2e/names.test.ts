@@ -175,11 +175,11 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   await hands.agree('Confirm by name');
   await sees('All shared data');
   expect(await ask(window, 'share.list', {})).toMatchObject([{ state: 'active', partner: { name: { name: CARL } } }]);
-  await check('vouched', 'You confirmed Insurer by name, so the authorities vouch');
+  await check('vouched', 'You confirmed Insurer by name instead of by code, so you rely');
   await hands.become('Carl');
   await hands.open('Shares');
   await hands.choose(/Boiler/);
-  await check('vouched-partner', 'You were confirmed by name, so the authorities vouch');
+  await check('vouched-partner', 'You were confirmed by name instead of by code, so the owner relies');
   const code = await window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/).innerText();
   await hands.become('Ada');
   await hands.open('Shares');

@@ -17,7 +17,8 @@ import { bilingualPicture } from './window-checks.ts';
 const HOUR = 3600;
 /** The start of the first of the kiln's three hours, in seconds. */
 const first = (Math.floor(Date.now() / 1000 / HOUR) - 3) * HOUR;
-const aLimit = 'An installer from the operator must be trusted like the operator.';
+const aLimit =
+  "If you got Vouchsafe's installer from the operator, you must trust the operator, because a modified app could read your data.";
 const folder = newFolder();
 const fileOf = (name: string) => join(folder, `${name}.vouchsafe-share`);
 let owner: RunningApp;

@@ -165,7 +165,7 @@ export class AgreeingProvider extends ChainProvider {
   #disagreement(): AppError {
     return new AppError('CHAIN_UNREACHABLE', {
       what: say`Fewer than ${this.agreement} of the ${this.nodeCount} chain nodes give the same answer.`,
-      consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+      consequence: 'Transactions that are waiting to be sent are kept. Vouchsafe sends them when the chain answers again.',
       remedy: 'Try again in a minute. If this repeats, ask the operator to check the chain nodes.',
     });
   }

@@ -33,7 +33,7 @@ export function chainFailure(error: unknown): unknown {
       'CHAIN_UNREACHABLE',
       {
         what: 'The chain node is busy and keeps refusing requests.',
-        consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+        consequence: 'Transactions that are waiting to be sent are kept. Vouchsafe sends them when the chain answers again.',
         remedy: 'Try again in a few minutes. If this happens often, ask the network operator to raise the limits of the node.',
       },
       { data: { busy: true }, cause: error },
@@ -51,7 +51,7 @@ export function chainFailure(error: unknown): unknown {
           : silent
             ? 'The chain does not answer.'
             : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
-      consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+      consequence: 'Transactions that are waiting to be sent are kept. Vouchsafe sends them when the chain answers again.',
       remedy: orMoved(fault?.remedy ?? retryRemedy),
     },
     { cause: error },
@@ -64,7 +64,7 @@ function withoutAccess(reason: AppError): AppError {
   const { what, remedy } = reason.sentences;
   return new AppError(
     'CHAIN_UNREACHABLE',
-    { what, consequence: 'The chain was not read. Any transactions in the outbox are kept.', remedy },
+    { what, consequence: 'The chain was not read. Transactions that are waiting to be sent are kept.', remedy },
     { data: { isRefused }, cause: reason },
   );
 }

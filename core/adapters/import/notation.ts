@@ -46,7 +46,7 @@ export async function requireNotation(recipe: Recipe, earlier: Notation, answers
   const { plan } = recipe;
   const date = orderedDate(plan);
   if (date !== undefined && dateOrder === undefined && isOtherOrder(plan, earlier))
-    throw undecided(say`The date "${date}" would be read with another order of day and month than the earlier dates.`, chooseOrder);
+    throw undecided(say`In the date "${date}", day and month seem to be in a different order than in the earlier dates.`, chooseOrder);
   const cell = decimalMark === undefined ? await doubtfulNumber(recipe, earlier) : undefined;
   if (cell === undefined) return;
   throw undecided(

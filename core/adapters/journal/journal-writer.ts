@@ -150,7 +150,7 @@ export class JournalWriter {
     this.#dropWhile(isFull);
     if (!isFull()) return;
     const error = new AppError('JOURNAL_FULL', {
-      what: 'The journal of this source is full of readings that a feed still needs.',
+      what: 'The storage of this source is full of readings that a feed still needs.',
       consequence: 'The source takes no new readings. Telegraf keeps them for a while and sends them again.',
       remedy: 'Resume or end the feeds of this source.',
     });

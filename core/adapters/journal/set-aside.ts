@@ -87,8 +87,8 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     isQuiet: true,
   },
   replaced: {
-    why: say`The series is continued from another one, but its earlier sender still sends.`,
-    step: say`If the earlier sender is the right one, undo the continuation.`,
+    why: say`You have replaced the sensor of this series with another one, but the earlier sensor is still sending.`,
+    step: say`If the earlier sensor is the right one, switch the series back to it by undoing the continuation.`,
     action: 'continue',
   },
   'bad-quality': { why: say`The machine marks the value as bad or uncertain.`, step: checkSensor, isQuiet: true },
@@ -113,12 +113,12 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   interleaved: {
     why: say`The values alternate between separate levels, in step with another field. They may belong to several sensors.`,
-    step: say`If they do, name the field that tells them apart. The mixed series then ends, so continue a sold one from the right sensor.`,
+    step: say`If they do, name the field that identifies the sensor. Each sensor then gets its own series. If a feed uses the old series, continue that series from the right sensor.`,
     action: 'rule',
   },
   'unclear-quality': {
     why: say`The value has a quality code that may or may not mean a failed measurement.`,
-    step: say`Name the quality field and its good codes. All other codes then leave gaps.`,
+    step: say`Choose the field that holds the quality, and the codes that mean "good". Values with any other code then count as missing.`,
     action: 'rule',
   },
   'unclear-number': { why: say`The value may be decimal or hexadecimal.`, step: say`Let the machine send the value as a number.` },
@@ -139,7 +139,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'stored-bad': {
     why: say`The source has stored values that the file marks as bad. Further bad values leave gaps.`,
-    step: say`Tell the buyers of these periods. For a history without such values, import the files.`,
+    step: say`Tell everybody who has received these periods. To get the past readings without the bad values, import the files as a dataset.`,
   },
   'long-list': {
     why: say`The message has long lists. Each may hold the samples of one sensor, or one value of many sensors.`,
@@ -153,7 +153,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'no-birth': {
     why: say`The Sparkplug node has not described its values since the source connected or missed a message.`,
-    step: say`Allow the source to ask the node for a rebirth.`,
+    step: say`Allow the source to ask the Sparkplug node to describe its values again (a "rebirth").`,
     action: 'rebirth',
   },
 };

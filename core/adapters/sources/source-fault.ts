@@ -17,7 +17,7 @@ export function errorOf(fault: SourceFault): AppError {
   if ('code' in fault) return new AppError(fault.code, fault.sentences, { data: fault.data });
   return new AppError('SOURCE_FAILED', {
     what: say`The process of this source failed (${fault.fault}).`,
-    consequence: 'The readings in its journal are safe. New readings may be missing.',
+    consequence: 'Its stored readings are safe. New readings may be missing.',
     remedy: 'The source tries again by itself. If this goes on, report the problem.',
   });
 }

@@ -25,7 +25,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
     );
   const reserve =
     mayFail < 0
-      ? 'Too few authorities are working, so no keys, enrolments or verdicts can be issued.'
+      ? 'Too few authorities are working, so the network cannot issue keys, admit members or decide disputed sales.'
       : `Further failures that the network can survive: ${mayFail || 'none'}.`;
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
 
@@ -37,7 +37,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   }
   if (members.length === 2) warn('With two authorities, both must work. Add a third, so that the network survives the failure of one.');
   if (members.some(({ answers, hasShare }) => answers && !hasShare))
-    warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');
+    warn('To give every authority a new key share, run `vouchsafe authorities change --renew`.');
   if (members.some(({ hasShare, ability }) => hasShare && ability === 'unable'))
     warn('`vouchsafe network health` says why an authority cannot work, and what to do.');
 }
@@ -72,7 +72,7 @@ async function propose(options: HomeOptions & AuthoritiesChange, split: boolean)
   for (const company of faulty) warn(`The authority of ${company} sent invalid data. The change succeeded without that data.`);
   for (const { name, account } of unfunded)
     warn(`The authority of ${name} has no coins for fees. Send a coin to ${account} with \`vouchsafe network fund\`.`);
-  print('Every company should now make a new backup and destroy its old ones. Old backups hold old shares.');
+  print('Every company should now make a new backup and destroy its old ones. Old backups hold old key shares.');
   return changed;
 }
 

@@ -33,10 +33,10 @@ export function authoritiesCommand(): Command {
     .option('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
     .option('--remove <names...>', 'names of the leaving authorities')
     .option('--name <name>', 'new name of your own authority')
-    .option('--renew', 'give all authorities new shares, even if the list stays the same')
+    .option('--renew', 'give all authorities new key shares, even if the list stays the same')
     .action(async (options) => (await import('./authorities-actions.ts')).change(options));
 
-  operator('split', 'divide the master secret of a single PKG among several companies')
+  operator('split', "turn the network's single key service (PKG) into several authorities, which share its master secret")
     .requiredOption('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
     .option('--name <name>', 'name of your company (default: the name of the network)')
     .action(async (options) => (await import('./authorities-actions.ts')).split(options));

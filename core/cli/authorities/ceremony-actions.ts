@@ -32,7 +32,10 @@ export async function check(options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { keys, open, mine, dropped } = await call('ceremony.check', {}, printedSteps());
     addResult('ceremony check', { keys, open, mine, dropped });
-    if (keys.kind === 'development') print('The network uses development keys. The party that made them could forge proofs.');
+    if (keys.kind === 'development')
+      print(
+        "The network uses development keys. The party that made them could forge proofs that data meets a buyer's conditions. This matters if you pay for data. It does not affect the encryption.",
+      );
     else {
       print("The network's keys result from these contributions. Proofs cannot be forged if each phase had one honest contributor.");
       printContributors({ ...keys, phase: 2 }, mine);

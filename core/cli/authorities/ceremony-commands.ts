@@ -9,8 +9,11 @@ export function ceremonyCommand(): Command {
   const operatorHome = { home: 'folder of the network or of your company' };
   const memberHome = { home: 'your home folder as a member' };
   homeCommand(ceremony, 'begin', 'begin a ceremony that your authority hosts', operatorHome)
-    .argument('[file]', 'powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the members make phase 1 themselves')
-    .option('--rehearsal', 'use a small circuit and replace no keys')
+    .argument(
+      '[file]',
+      "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the members make phase 1 themselves",
+    )
+    .option('--rehearsal', "rehearse the ceremony with a small example; the network's keys stay the same")
     .action(async (file, options) => (await actions()).begin(file, options));
   homeCommand(ceremony, 'contribute', 'check the latest files and add your contribution', memberHome)
     .requiredOption('--name <name>', 'a public name for your contribution')

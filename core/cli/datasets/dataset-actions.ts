@@ -43,9 +43,9 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
   if (removed.length > 0)
     print(
-      'Proofs and buyers do not see these readings. An import now keeps them, or asks you.',
+      'These readings are missing from the dataset, so proofs do not cover them and buyers do not get them. A new import keeps them, or asks you.',
       `Import the file again, and take back any open offers. To get the file, run: ${command(`dataset save ${datasetId} FILE`, options.home)}`,
-      `If the gaps are right, run: ${command(`dataset confirm-gaps ${datasetId}`, options.home)}`,
+      `If these readings should stay out of the dataset, run: ${command(`dataset confirm-gaps ${datasetId}`, options.home)}`,
     );
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready' || dataset.sealed) return;
@@ -106,7 +106,8 @@ export async function publish(text: string, options: HomeOptions & UnsealedOptio
     return call('dataset.publish', { datasetId, prove, acceptUnsealed }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);
-  if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
+  if (dataset.engine === undefined)
+    print("The readings have not been proved yet. If a buyer's request needs proofs, Vouchsafe makes them when you make the offer.");
   else print(`Every reading is proved, once for all buyers. ${proverLabels[dataset.engine]}`);
   print(`To list the open requests, run: ${command('request browse', options.home)}`);
 }
@@ -132,8 +133,8 @@ function printPublishing(progress: Progress): void {
 export async function pause(text: string, options: HomeOptions): Promise<void> {
   const { datasetId, state } = await withMember(options, (call) => call('dataset.pause', { datasetId: id32(text, 'dataset') }));
   addResult('dataset pause', { datasetId, state });
-  print(`No further step is taken for this dataset. Its state is: ${state}.`);
-  print(`To take the steps that are left, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
+  print(`Publishing of this dataset is paused. Its state is: ${state}.`);
+  print(`To finish publishing it, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
 /** Copies a dataset. The copy has the units of a request where the dataset has none. */
@@ -152,14 +153,14 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
 export async function confirm(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
   addResult('dataset confirm-units', { datasetId: id32(text, 'dataset'), confirmed: true });
-  print('The recorded units count as right. The dataset is unchanged.');
+  print('You have confirmed that the recorded units are correct. The dataset is unchanged.');
 }
 
 /** Ends the warnings about readings that an earlier import removed. */
 export async function confirmGaps(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.confirm-gaps', { datasetId: id32(text, 'dataset') }));
   addResult('dataset confirm-gaps', { datasetId: id32(text, 'dataset'), confirmed: true });
-  print('The gaps count as right. The dataset is unchanged.');
+  print('You have confirmed that the removed readings should stay out. The dataset is unchanged.');
 }
 
 /** Saves the file from which a dataset was imported. */

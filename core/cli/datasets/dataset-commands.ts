@@ -18,8 +18,14 @@ function readAs(command: Command): Command {
     .option('--delimiter <character>', 'the character between cells; use "tab" for tabs, or "space" for aligned columns')
     .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
     .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
-    .option('--table <which>', 'for tables below each other: all, the number of one table, or none to read them as one table')
-    .option('--side-by-side <which>', 'for tables side by side with their own times: all, the number of one table, or none')
+    .option(
+      '--table <which>',
+      'if the file has several tables below each other: "all" joins them, a number picks one, and "none" reads all rows as one table',
+    )
+    .option(
+      '--side-by-side <which>',
+      'if the file has tables side by side, each with its own times: "all" joins them, a number picks one, and "none" reads them as one table',
+    )
     .option('--data-line <line>', 'the line of the first row of data')
     .option('--header-line <line>', 'the line with the names of the columns, or none')
     .option('--units-line <line>', 'the line with the units, or none')
@@ -27,11 +33,20 @@ function readAs(command: Command): Command {
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
     .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
     .option('--value <column>', 'the column with the readings, when using --sensor')
-    .option('--split <columns...>', 'the columns that tell machines apart, or "none"; each machine gets all other columns')
+    .option(
+      '--split <columns...>',
+      'the columns that say which machine a row belongs to, or "none"; each machine then gets its own set of columns',
+    )
     .option('--quality <columns...>', 'the columns that mark values as good or bad, or "none"')
-    .option('--code <code=meaning...>', 'good or bad: what a code in a column of quality means')
-    .option('--overlap <which>', 'for files that cover the same time: sensors, correction, or keep for all rows as they are')
-    .option('--burst <number>', 'read only this burst, if the times of all bursts would be rounded')
+    .option('--code <code=meaning...>', 'say whether a code in a quality column marks a value as good or as bad')
+    .option(
+      '--overlap <which>',
+      'if several files cover the same time: "sensors" if they hold different sensors, "correction" if the later file corrects the earlier one, or "keep" to keep all rows',
+    )
+    .option(
+      '--burst <number>',
+      'if the file holds several bursts (short runs of fast samples), read only this one, so that its times stay exact',
+    )
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
     .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
     .option('--outliers <column=choice...>', 'missing or reading: how to treat values or times that lie far from all others')
@@ -47,7 +62,10 @@ function readAs(command: Command): Command {
 function addInspect(dataset: Command): void {
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files, folders, ZIP or gzip; all are combined; - is standard input')
-    .option('--home <folder>', 'your home, to find a preset for the file; the variable counts only with --preset')
+    .option(
+      '--home <folder>',
+      'your home folder, to look for a preset that fits the file; the environment variable is used only with --preset',
+    )
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
     .option('--preset <name>', 'read the file with the settings of this preset')
     .hook(
@@ -60,11 +78,11 @@ function addInspect(dataset: Command): void {
 function addCut(dataset: Command): void {
   homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
     .argument('<dataset>', 'id of the dataset')
-    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column always comes along')
+    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column is always included')
     .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
     .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
     .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
-    .option('--take <which>', 'the value of an interval: mean, min, max or last')
+    .option('--take <which>', 'how to combine the readings of each interval: mean, min, max or last')
     .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
     .option('--rename <old=new...>', 'give a column another name')
     .option('--name <name>', 'name of the part (default: its columns and days)')
@@ -72,7 +90,7 @@ function addCut(dataset: Command): void {
 }
 
 export function datasetCommand(): Command {
-  const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
+  const dataset = new Command('dataset').description('import files as datasets, and publish, cut or delete them');
   addInspect(dataset);
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files, folders, ZIP or gzip; all are combined; - is standard input')
@@ -86,7 +104,7 @@ export function datasetCommand(): Command {
     .addOption(ignoredOption('--width <column=bits...>'))
     .addOption(ignoredOption('--keyword <words...>'))
     .option('--name <name>', 'name of the dataset (default: the file name)')
-    .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
+    .option('--pseudonym <index>', 'index of your pseudonym (address in the network) that owns the dataset', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
   addCut(dataset);
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
@@ -97,7 +115,7 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
-  homeCommand(dataset, 'copy', 'copy a dataset, and give its columns without a unit the units of a request')
+  homeCommand(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")
     .argument('<dataset>', 'id of the dataset')
     .requiredOption('--for <request>', 'id of the request')
     .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
@@ -106,10 +124,14 @@ export function datasetCommand(): Command {
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
   addTidyingCommands(dataset);
-  homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
+  homeCommand(
+    dataset,
+    'confirm-units',
+    'confirm that the recorded units of a dataset are correct, although its original file names other units',
+  )
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
-  homeCommand(dataset, 'confirm-gaps', 'say that the readings which an earlier import removed are rightly missing')
+  homeCommand(dataset, 'confirm-gaps', 'confirm that the readings which an earlier import removed should stay out of the dataset')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirmGaps(datasetId, options));
   homeCommand(dataset, 'save', 'save the file from which a dataset was imported')
@@ -126,10 +148,10 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).history(datasetId, options));
-  const watch = dataset.command('watch').description('a folder whose new files "vouchsafe run" imports and publishes');
+  const watch = dataset.command('watch').description('watch a folder, so that "vouchsafe run" imports and publishes its new files');
   homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
     .argument('<folder>', 'the folder to watch')
-    .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (at first: 60)')
+    .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (initially 60)')
     .action(async (folder, options) => (await watchActions()).start(folder, options));
   homeCommand(watch, 'show', 'show the folder and what became of its files').action(async (options) =>
     (await watchActions()).show(options),
@@ -146,7 +168,7 @@ export function datasetCommand(): Command {
 }
 
 function addTidyingCommands(dataset: Command): void {
-  homeCommand(dataset, 'delete', 'take its offers back, and delete a dataset for good from this home and from the storage nodes')
+  homeCommand(dataset, 'delete', 'delete a dataset permanently from this home and from the storage nodes, and take back its offers')
     .argument('<dataset>', 'id of the dataset')
     .option('--with-parts', 'also delete the parts that were cut from it')
     .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
@@ -154,7 +176,7 @@ function addTidyingCommands(dataset: Command): void {
     .argument('<dataset>', 'id of the dataset')
     .argument('<name>', 'the new name')
     .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
-  homeCommand(dataset, 'archive', 'leave a dataset out of the list and of the matches for requests')
+  homeCommand(dataset, 'archive', "hide a dataset from your list, and stop suggesting it for buyers' requests")
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
   homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')

@@ -21,7 +21,9 @@ export async function archive(text: string, archived: boolean, options: HomeOpti
   await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
   addResult('dataset archive', { datasetId, archived });
   if (!archived) return print('The dataset is in the list again.');
-  print('The dataset and its parts are left out of the list and of the matches for requests. Offers and catalogue entries stay.');
+  print(
+    "The dataset and its parts are hidden from your list, and are not suggested for buyers' requests. Offers and catalogue entries stay.",
+  );
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 

@@ -22,5 +22,5 @@ function describeNodeState({ state, until, error }: NodeDeletionView): string {
 }
 
 export function repeatLine({ datasetId }: Pick<DeletionView, 'datasetId'>, home: string): string {
-  return `The app and "vouchsafe run" go on by themselves. To ask again now, run: ${command(`dataset delete ${datasetId}`, home)}`;
+  return `The app and "vouchsafe run" finish the deletion automatically. To ask the storage nodes again now, run: ${command(`dataset delete ${datasetId}`, home)}`;
 }

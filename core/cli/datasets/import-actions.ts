@@ -101,7 +101,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
     );
   if (report.questions.length + report.losses.length > 0)
     print(
-      `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset discard ${datasetId}`, options.home)}`,
+      `Check the lines above that begin with ? or !. If one is wrong, import the file again with other options, and remove this dataset with: ${command(`dataset discard ${datasetId}`, options.home)}`,
     );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }

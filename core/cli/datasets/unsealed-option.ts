@@ -6,5 +6,8 @@ export interface UnsealedOptions {
 }
 
 export function acceptUnsealedOption(): Option {
-  return new Option('--accept-unsealed', 'agree that readings of a sealed share leave without a seal, so the operator can read them');
+  return new Option(
+    '--accept-unsealed',
+    "agree to send readings unsealed although they are also in a sealed share; the network's operator can then read them",
+  );
 }

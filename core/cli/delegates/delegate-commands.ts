@@ -6,12 +6,14 @@ const actions = () => import('./delegate-actions.ts');
 const which = ['<delegate>', 'its name, number or address'] as const;
 
 export function delegateCommand(): Command {
-  const delegate = new Command('delegate').description('homes for unattended computers, with one pseudonym and no recovery phrase');
+  const delegate = new Command('delegate').description(
+    'set up delegates: homes that act for you on unattended computers, without your recovery phrase',
+  );
   homeCommand(delegate, 'create', "make a delegate's home, enrol its pseudonym and send it coins")
     .argument('<folder>', 'folder for the new home')
-    .requiredOption('--coins <amount>', 'its working balance; top-ups add at most the same amount again')
+    .requiredOption('--coins <amount>', 'the coins that the delegate starts with; automatic top-ups can add at most the same amount again')
     .option('--name <name>', 'a name that only you see (default: the name of the folder)')
-    .option('--pseudonym <index>', 'your pseudonym that pays for it (default: the one with the most coins)')
+    .option('--pseudonym <index>', 'your pseudonym from which the delegate gets its coins (default: the one with the most coins)')
     .option('--payout <address>', 'the address that receives its earnings (default: the pseudonym that pays)')
     .option('--delegate-passphrase-fd <number>', "read the delegate's passphrase from here (default: the next line of --passphrase-fd)")
     .action(async (folder, options) => (await actions()).create(folder, options));
@@ -21,14 +23,18 @@ export function delegateCommand(): Command {
   homeCommand(delegate, 'deliveries', "show a delegate's last paid sales and purchases, from the chain")
     .argument(...which)
     .action(async (name, options) => (await actions()).deliveries(name, options));
-  homeCommand(delegate, 'change', "set a delegate's working balance, fill it, and allow top-ups of that amount again")
+  homeCommand(
+    delegate,
+    'change',
+    'set how many coins a delegate should hold, send it the missing coins, and allow automatic top-ups of that amount again',
+  )
     .argument(...which)
-    .requiredOption('--coins <amount>', 'its working balance')
+    .requiredOption('--coins <amount>', 'how many coins the delegate should hold')
     .action(async (name, options) => (await actions()).change(name, options));
-  homeCommand(delegate, 'renew', 'renew the enrolments that are due; `run` also does this').action(async (options) =>
-    (await actions()).renew(options),
+  homeCommand(delegate, 'renew', 'renew the membership of delegates that expire soon; `vouchsafe run` also does this').action(
+    async (options) => (await actions()).renew(options),
   );
-  homeCommand(delegate, 'end', 'revoke a delegate for good and collect its coins, even if its computer is lost')
+  homeCommand(delegate, 'end', 'revoke a delegate permanently and collect its coins, even if its computer is lost')
     .argument(...which)
     .action(async (name, options) => (await actions()).end(name, options));
   return delegate;

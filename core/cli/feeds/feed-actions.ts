@@ -1,6 +1,7 @@
 /** Implements `vouchsafe feed ...` and `vouchsafe source import`. */
 
 import type { Hex } from '../../base/bytes.ts';
+import { roundsToZero } from '../../base/coins.ts';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -10,14 +11,14 @@ import { refusalEffect } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import { command, shellWord } from '../command-hints.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import { coins, iso } from '../formats.ts';
 import { describeHealth } from '../health-text.ts';
 import { describeCompleteness, describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
-import { describeSum } from '../price-text.ts';
+import { describeSum, periodState, sumField } from '../price-text.ts';
 import { confirms } from '../questions.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 import { describeClaim, slotName } from '../trades/trade-text.ts';
@@ -51,7 +52,8 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     const mustAgree = template !== undefined && !options.yes;
     // The owner must see what it agrees to, also if the output goes to a file.
     const show = options.dryRun ? print : mustAgree ? warn : printMessage;
-    if (template) show(...leavingLines(template, choice));
+    if (template)
+      show(...leavingLines(template, choice), `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`);
     show(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
@@ -70,12 +72,13 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
   const rule = (take: string | undefined) =>
     cadence.every === null ? 'every reading' : `${take} of each ${intervalText(cadence.every.ms)}`;
   return [
-    `What leaves, under the template "${name}":`,
+    `What is sent, according to the template "${name}":`,
     ...columns.flatMap((column, place) => {
       const series = choice.columns[place]?.series;
       return series ? `  ${series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}` : [];
     }),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
+    "The feed is not sealed, so the network's operator can read it too.",
     `Price: ${describePeriodPrice({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
     ...(recordWithinSeconds === null ? [] : [`Deadline: ${describeDeadline(recordWithinSeconds)}`]),
   ];
@@ -96,7 +99,7 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   const changes = await parseFeedChange(options);
   const changesHours = [options.hours, options.daysOff, options.zone].some((value) => value !== undefined);
   if (options.columnTake !== undefined && options.addColumns === undefined)
-    throw argumentInvalid('--column-take needs --add-columns. A column keeps its rule, so another rule needs a new feed');
+    throw argumentInvalid('--column-take needs --add-columns. To change how an existing column is combined, add a new feed');
   if (options.difference !== undefined && options.addColumns === undefined) throw argumentInvalid('--difference needs --add-columns');
   if (!changesHours && [...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
@@ -118,13 +121,15 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const closed = feed.recent.filter(({ state }) => !['open', 'no-data', 'off-hours'].includes(state));
     const good = closed.filter(({ state, reason }) => reason === null || state === 'overdue').length;
     print(...conditionLines(feed));
-    if (closed.length > 0) print(`Closed periods that meet them: ${good} of the latest ${closed.length}.`);
+    if (closed.length > 0) print(`Past periods that meet the conditions: ${good} of the latest ${closed.length}.`);
 
     const behind = feed.subscribers.filter(({ isActive, version }) => isActive && version < feed.version).length;
     if (behind > 0) print(`Subscribers who keep their earlier price, terms and conditions until they accept: ${behind}.`);
     if (feed.keepDays < keepDays) warn(`The running feed now deletes periods for good after ${feed.keepDays}d instead of ${keepDays}d.`);
     if (addColumns.length > 0)
-      warn('Present subscribers get added columns too, at their old price. To sell a series apart, use a new feed.');
+      warn(
+        'Current subscribers also get the added columns, at the price that they have now. To offer a series separately, add a new feed.',
+      );
   });
 }
 
@@ -139,7 +144,7 @@ export async function list(options: HomeOptions): Promise<void> {
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
     const price = `${describePeriodPrice(feed)}${feed.sealed ? ', sealed' : ''}`;
-    print(`${feed.name}  ${feed.state}  ${price}  subscribers: ${active}  earned: ${describeSum(feed.earned)}`);
+    print(`${feed.name}  ${feed.state}  ${price}  subscribers: ${active}${sumField('earned', feed.earned)}`);
     if (feed.state !== 'ended') print(`  ${describeHealth(feed.health)}`);
   }
 }
@@ -155,7 +160,7 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
     print(describeTerms((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${describeSum(earned)}  version: ${version}  ${names.words(buyer)}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  delivered periods: ${paid}${sumField('earned', earned)}  version: ${version}  ${names.words(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
@@ -227,7 +232,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
     ...(feed.partnersOnly && { Sealed: feed.sealed ? 'yes' : 'no, the operator can read it' }),
-    Earned: describeSum(feed.earned),
+    ...(!roundsToZero(feed.earned) && { Earned: describeSum(feed.earned) }),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });
   for (const note of feed.columnNotes) print(english(note));
@@ -243,7 +248,7 @@ function describeSettings(feed: FeedView): string {
 }
 
 function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): void {
-  if (state === 'running' && !isKeptGoing) warn(`The feed closes and sells periods only while this runs: ${command('run', home)}`);
+  if (state === 'running' && !isKeptGoing) warn(`The feed sends data only while this runs: ${command('run', home)}`);
 }
 
 function describePeriodPrice({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
@@ -252,7 +257,7 @@ function describePeriodPrice({ price, cadence: { periodSeconds, zone } }: Pick<F
 
 function conditionLines({ conditions }: Pick<FeedView, 'conditions'>): string[] {
   const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ')}`);
-  return ['A period is sold only if it meets these conditions:', ...lines];
+  return ['A period is sent only if it meets these conditions:', ...lines];
 }
 
 function planLines(plan: FeedPlanView, suggests: boolean): string[] {
@@ -263,7 +268,9 @@ function planLines(plan: FeedPlanView, suggests: boolean): string[] {
   return [
     ...conditionLines(plan),
     ...plan.notes.map((note) => english(note)),
-    periods.length === 0 ? 'The source has no past period.' : `Past periods that meet them: ${good} of the latest ${periods.length}.`,
+    periods.length === 0
+      ? 'The source has no readings for a past period yet.'
+      : `Past periods that meet them: ${good} of the latest ${periods.length}.`,
     ...periods.filter(({ state }) => state === 'outside').map((period) => `  ${periodLine(period)}`),
     ...(suggests && ranges.length > 0 ? [`With --between you can promise ranges. These fit the past periods: ${ranges.join(' ')}`] : []),
     proofs === 0
@@ -287,17 +294,20 @@ function adviceLines(
     lines.push(`To promise completeness, use feed add or feed change with ${flags.join(' ') || '--coverage and --max-gap'}`);
   if (every !== null) lines.push(`${english(every.why)} Add the feed with --every ${intervalText(every.ms)} --take ${every.take} instead.`);
   const rules = suggestedTakes.map(({ title, take }) => `"${title}=${take}"`);
-  if (rules.length > 0) lines.push(`For values that the machine has sent, add the feed with --column-take ${rules.join(' ')}`);
+  if (rules.length > 0)
+    lines.push(
+      `To send only values that the machine really reported, instead of averages, add the feed with --column-take ${rules.join(' ')}`,
+    );
   if (suggestedPeriodSeconds !== null)
-    lines.push(`To sell whole shifts, add the feed with --period ${intervalText(1000 * suggestedPeriodSeconds)}`);
+    lines.push(`To deliver whole shifts, add the feed with --period ${intervalText(1000 * suggestedPeriodSeconds)}`);
   return lines;
 }
 
 function periodLine({ startMs, state, rows, sales, late, reason, coverage, longestGapMs }: FeedPeriodView): string {
-  const figures = Object.entries({ rows, sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
+  const figures = Object.entries({ rows, deliveries: sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
   if (coverage !== null) figures.push(`coverage: ${coverage}%`);
   if (longestGapMs !== null) figures.push(`longest gap: ${longestGapMs / 1000} s`);
-  return [iso(startMs), state, ...figures, ...(reason === null ? [] : [english(reason)])].join('  ');
+  return [iso(startMs), periodState(state), ...figures, ...(reason === null ? [] : [english(reason)])].join('  ');
 }
 
 function feedFields(feed: FeedView, names: PartyNames) {

@@ -41,11 +41,12 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
   await withMember(options, async (call) => {
     const { subscriptionId, version, fromMs, warnings } = await call('fleet.check', choice);
     warn(...warnings.map(english));
-    if (fromMs !== null) printMessage(`The table has this machine until ${formatMs(fromMs)}. You do not pay for earlier periods again.`);
+    if (fromMs !== null)
+      printMessage(`The table already has this machine's data until ${formatMs(fromMs)}. Earlier periods are not ordered again.`);
     const start = fromMs === null ? {} : { fromMs: Math.max(fromMs, limits.fromMs ?? Date.now()) };
     if (subscriptionId !== null)
       for (const flag of ['budget', 'from', 'until', 'price', 'terms'] as const)
-        warnIgnored(`--${flag}`, options[flag], `you buy this feed already; see: vouchsafe subscription show ${subscriptionId}`);
+        warnIgnored(`--${flag}`, options[flag], `you already subscribe to this feed; see: vouchsafe subscription show ${subscriptionId}`);
 
     if (invitation !== undefined) await acceptInvitation(call, invitation, options);
     else if (subscriptionId === null)
@@ -56,7 +57,9 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
       );
 
     const machine = await call('fleet.add', choice).catch((error: unknown) => {
-      warn(`You buy this feed, but outside the fleet. Repeat the command, or stop it: ${command('subscription list', options.home)}`);
+      warn(
+        `You subscribe to this feed, but it is not part of the fleet yet. Repeat the command to add it, or find the subscription and stop it: ${command('subscription list', options.home)}`,
+      );
       throw error;
     });
     addResult('fleet add', machine);

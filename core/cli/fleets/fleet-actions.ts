@@ -14,7 +14,7 @@ import { argumentInvalid } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
-import { describeSum } from '../price-text.ts';
+import { sumField } from '../price-text.ts';
 import { printProgress } from '../progress.ts';
 import { type DestinationOptions, parseDestination } from '../subscriptions/destination.ts';
 import { type ExportOptions, parseExport, reportExport } from '../subscriptions/period-export.ts';
@@ -43,7 +43,7 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
     print(`Invite your customers with: ${command(`fleet invite ${shellWord(name)} --list FILE --out FOLDER`, options.home)}`);
-    print(`Or add a machine's feed with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
+    print(`Or add a machine's feed with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE`, options.home)}`);
   });
 }
 
@@ -59,7 +59,7 @@ async function templatePath(out: string, name: string): Promise<string> {
   if (!existsSync(out)) return resolve(out);
   const found = Object(tryParseJson(await textFile(out, verbatim('the file for --out'))));
   if (isTemplateFormat(found.format) && found.name === name) return resolve(out);
-  throw argumentInvalid(`the file ${out} exists, and is no template of this fleet; choose another name for --out`);
+  throw argumentInvalid(`the file ${out} exists, and is not a template of this fleet; choose another name for --out`);
 }
 
 async function writeTemplate(call: Call, name: string, path: string): Promise<void> {
@@ -79,8 +79,7 @@ export function list(options: HomeOptions): Promise<void> {
     const views = await call('fleet.list', {});
     if (views.length === 0)
       print(`No fleet yet. Create one with: ${command('fleet create NAME --template FILE --into FOLDER', options.home)}`);
-    for (const view of views)
-      print(`${view.name}  machines: ${describeMachineCount(view)}  spent: ${describeSum(view.spent)}  ${view.into}`);
+    for (const view of views) print(`${view.name}  machines: ${describeMachineCount(view)}${sumField('spent', view.spent)}  ${view.into}`);
     addEntries('fleet list', views);
   });
 }
@@ -131,5 +130,7 @@ export function remove(name: string, machine: string, options: HomeOptions): Pro
 export async function dissolve(name: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('fleet.dissolve', { name: nameArgument(name) }));
   addResult('fleet dissolve', { removed: true });
-  print(`The table stays as it is. The subscriptions go on buying: ${command('subscription list', options.home)}`);
+  print(
+    `The table stays as it is. The machines' subscriptions keep receiving data. List them with: ${command('subscription list', options.home)}`,
+  );
 }

@@ -7,10 +7,10 @@ import { acceptingOptions, exportOptions } from '../subscriptions/subscription-c
 
 const actions = () => import('./fleet-actions.ts');
 const into = ['--into <folder>', 'the Delta table for all machines, also at s3://bucket/path'] as const;
-const out = ['--out <file>', 'write the template, from which each owner makes its feed'] as const;
+const out = ['--out <file>', "save the fleet's template to this file; machine owners use it to set up their feeds"] as const;
 const checkColumns = [
   '--check-columns',
-  'add the columns template_check and template_reason, which say whether a period has met the template; they stay for good',
+  'add the columns template_check and template_reason, which say whether a period has met the template; they cannot be removed later',
 ] as const;
 
 export function fleetCommand(): Command {
@@ -23,20 +23,23 @@ export function fleetCommand(): Command {
     .option(...out)
     .option(...checkColumns)
     .action(async (name, options) => (await actions()).create(name, options));
-  const add = about('add', "subscribe to a machine's feed, or take over your subscription; `vouchsafe run` then fills the table")
+  const add = about(
+    'add',
+    'add a machine to the fleet, with a new or existing subscription to its feed; `vouchsafe run` then fills the table',
+  )
     .argument('<listing>', 'id or link of the feed, or the file of an invitation')
     .requiredOption('--as <machine>', 'your name for the machine in the table, such as its serial number; you cannot change it later')
-    .option('--budget <coins>', 'the most that this machine may cost; a free feed needs none')
-    .option('--from <time>', 'for a link: begin with the period that holds this time (default: the current period)')
-    .option('--until <time>', 'for a link: buy the periods that have ended by this date or time (default: no end)')
+    .option('--budget <coins>', 'the maximum cost of this machine; a free feed needs none')
+    .option('--from <time>', 'for a link: begin with the period that contains this time (default: the current period)')
+    .option('--until <time>', 'for a link: receive the periods that have ended by this date or time (default: no end)')
     .option('--pay-again', 'for a link: also buy the periods that another delegate of yours has bought')
-    .option('--replace', 'this is the new feed of a machine that you have removed');
+    .option('--replace', 'use this feed for a machine of the same name that you removed earlier');
   acceptingOptions(add).action(async (name, feed, options) => (await import('./adding.ts')).add(name, feed, options));
   homeCommand(fleet, 'list', 'list your fleets').action(async (options) => (await actions()).list(options));
   about('show', 'list the machines with health, last arrival, delivered periods and cost, worst first').action(async (name, options) =>
     (await actions()).show(name, options),
   );
-  about('template', 'write the template again')
+  about('template', "save the fleet's template to a file, for the owners of the machines")
     .requiredOption(...out)
     .action(async (name, options) => (await actions()).saveTemplate(name, options));
   const change = about('change', 'change the table of a fleet, its settings or its columns')
@@ -44,17 +47,20 @@ export function fleetCommand(): Command {
     .option('--add-column <title>', 'append an optional column to the template and the table; old rows have no value in it')
     .option('--unit <unit>', 'unit of the added column, such as °C')
     .option('--text', 'the added column holds texts instead of numbers')
-    .option('--take <which>', "the added column's value of an interval: mean, min, max or last (default: that of the fleet)")
+    .option(
+      '--take <which>',
+      'how the added column combines the readings of each interval: mean, min, max or last (default: as in the rest of the fleet)',
+    )
     .option(...checkColumns)
     .action(async (name, options) => (await actions()).change(name, options));
   for (const command of [create, change]) destinationOptions(command);
-  exportOptions(about('export', 'write paid deliveries to one file, with a column for the machine'))
+  exportOptions(about('export', 'write the received data to one file, with a column for the machine'))
     .option('--machines <names...>', 'only these machines')
     .action(async (name, file, options) => (await actions()).exportMachines(name, file, options));
-  about('remove', "stop a machine's subscription for good; its rows stay in the table")
+  about('remove', "stop a machine's subscription permanently; its rows stay in the table")
     .argument('<machine>', 'name of the machine')
     .action(async (name, machine, options) => (await actions()).remove(name, machine, options));
-  about('dissolve', 'forget a fleet; its table stays, and its subscriptions go on as single ones').action(async (name, options) =>
+  about('dissolve', "remove a fleet; its table stays, and each machine's subscription continues separately").action(async (name, options) =>
     (await actions()).dissolve(name, options),
   );
   return fleet;

@@ -1,6 +1,6 @@
 /** Prints fleets and their machines. */
 
-import { roundedCoins } from '../../base/coins.ts';
+import { roundedCoins, roundsToZero } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -32,8 +32,8 @@ export function reportFleet(fleet: FleetView): void {
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
     ...(fleet.checkColumns && { 'check columns': 'template_check, template_reason' }),
     machines: describeMachineCount(fleet),
-    'paid periods': fleet.paid,
-    spent: describeSum(fleet.spent),
+    'delivered periods': fleet.paid,
+    ...(!roundsToZero(fleet.spent) && { spent: describeSum(fleet.spent) }),
     ...(fleet.budget !== '0' && { budgets: `${describeSum(fleet.budget)} (left: ${describeSum(fleet.budgetLeft)})` }),
   });
   if (machines.length > 0) printMachines(machines);
@@ -61,11 +61,12 @@ function describeColumn({ title, unit, optional }: TemplateColumn): string {
 
 /** A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
-  const header = ['machine', 'health', 'last arrival', 'delivered', 'spent', 'budget left', 'subscription'];
+  const hasCosts = machines.some(({ spent, budgetLeft }) => budgetLeft !== null || !roundsToZero(spent));
+  const header = ['machine', 'health', 'last arrival', 'delivered', ...(hasCosts ? ['spent', 'budget left'] : []), 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
   const hasCodes = machines.some(({ readers, customer }) => readers !== null && customer === null);
   const rows = machines.map((machine) => [
-    ...machineRow(machine),
+    ...machineRow(machine, hasCosts),
     ...(hasShares ? [machine.readers?.level ?? '-'] : []),
     ...(hasCodes ? [machine.code ?? machine.sealedCode ?? '-'] : []),
   ]);
@@ -84,15 +85,14 @@ function describeState({ health, findings }: FleetMachineView): string {
   return urgent === undefined ? state : `${state}, period ${FINDING_WORDS[urgent.kind]}`;
 }
 
-function machineRow(machine: FleetMachineView): string[] {
+function machineRow(machine: FleetMachineView, hasCosts: boolean): string[] {
   const { name, lastArrivalMs, deliveredPercent, spent, budgetLeft, subscriptionId } = machine;
   return [
     name,
     describeState(machine),
     lastArrivalMs === null ? 'none' : formatMs(lastArrivalMs),
     deliveredPercent === null ? '-' : `${deliveredPercent} %`,
-    roundedCoins(spent),
-    budgetLeft === null ? '-' : roundedCoins(budgetLeft),
+    ...(hasCosts ? [roundedCoins(spent), budgetLeft === null ? '-' : roundedCoins(budgetLeft)] : []),
     subscriptionId?.slice(0, ID_LENGTH_SHOWN) ?? '-',
   ];
 }
@@ -121,7 +121,8 @@ function machineMessages(machine: FleetMachineView): string[] {
   const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
   const isConfirmed = readers?.level === 'partners';
   const confirmation = code === null || isConfirmed ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
-  const heldUp = heldUpBy === null ? [] : [`The owner offers nothing until you buy the open offer of ${heldUpBy}, or remove that machine.`];
+  const heldUp =
+    heldUpBy === null ? [] : [`The owner sends no more data until you accept the waiting delivery of ${heldUpBy}, or remove that machine.`];
   const others = warnings.map(english).filter((warning) => !warning.startsWith(english(why)));
   return [...vouched, ...confirmation, ...heldUp, ...trouble, ...periodMessages(machine), ...others, ...columnMessages(machine)];
 }

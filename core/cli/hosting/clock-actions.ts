@@ -15,7 +15,7 @@ export async function show({ home }: ClockOptions): Promise<void> {
   const { time, jumpedDays } = await readClock(home);
   addResult('clock show', { time, jumpedDays });
   print(`This computer's time is ${time}.`);
-  if (jumpedDays === 0) return print('No jump waits for a confirmation.');
+  if (jumpedDays === 0) return print('The clock has made no jump that you need to confirm.');
   print(`The clock has jumped ahead by about ${jumpedDays} days, or Vouchsafe was off for that long.`);
   print(`If the date is wrong, correct it. If it is right, run: ${command('clock confirm', home)}`);
 }

@@ -8,12 +8,12 @@ export function clockCommand(): Command {
   const home = 'your home, or the folder of a node, a network or a service';
   clock
     .command('show')
-    .description('show the time, and any jump that is not confirmed')
+    .description("show this computer's time, and whether you need to confirm a jump of its clock")
     .requiredOption('--home <folder>', home)
     .action(async (options) => (await actions()).show(options));
   clock
     .command('confirm')
-    .description('confirm that the date is right; validators then sign it, and old data is deleted for good')
+    .description('confirm that the date is right; validators then use it, and data that has expired by this date is deleted permanently')
     .requiredOption('--home <folder>', home)
     .action(async (options) => (await actions()).confirm(options));
   return clock;

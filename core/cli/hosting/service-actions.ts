@@ -210,9 +210,14 @@ export async function approve(
       const { amount, needsRepeat } = await call('ownNetwork.grantStartingCoins', { applicationId, amount: String(wei) });
       member.coins = formatCoins(BigInt(amount));
       member.needsRepeat = needsRepeat;
-      if (BigInt(amount) !== wei) printMessage('Your earlier amount still applies. To send more, use `vouchsafe network fund`.');
+      if (BigInt(amount) !== wei)
+        printMessage(
+          'You have already approved starting coins for this member, and that amount still applies. To send more, use `vouchsafe network fund`.',
+        );
       if (!needsRepeat)
-        print(`Starting coins: ${member.coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
+        print(
+          `Starting coins: ${member.coins}. The member gets them once after joining, if a majority of the companies approves the same amount.`,
+        );
       else if (!options.wait) print(`Starting coins: ${member.coins}, not sent yet. Repeat this command once the member has enrolled.`);
     }
 

@@ -30,7 +30,7 @@ export function serviceCommands(): Command[] {
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).initValidator(options));
   const pkg = new Command('pkg')
-    .description('run the key service (PKG), which enrols members and derives their keys')
+    .description('run the key service (PKG), which admits members and issues their decryption keys')
     .enablePositionalOptions()
     .option('--home <folder>', "the PKG's home")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
@@ -64,7 +64,10 @@ function memberCommand(): Command {
     .argument('<application...>', 'id of the application')
     .option('--reason <text>', 'the reason that the applicant sees', '')
     .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
-    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay")
+    .option(
+      '--no-wait',
+      'do not wait until the member has finished joining; if you are the only operator, repeat the command later to send the coins',
+    )
     .action(async (texts, options) => (await actions()).approve(texts, options));
   for (const outcome of ['refuse', 'revoke'] as const)
     operatorCommand(member, outcome, `${outcome} an application`)
@@ -75,8 +78,12 @@ function memberCommand(): Command {
         '',
       )
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
-  operatorCommand(member, 'revoke-pseudonym', 'revoke a pseudonym whose application a restore has lost; a known member is revoked with it')
-    .argument('<address>', 'the address that the settlement shows instead of a name')
+  operatorCommand(
+    member,
+    'revoke-pseudonym',
+    'revoke a pseudonym whose application was lost when the network was restored; if its member is known, the member is revoked too',
+  )
+    .argument('<address>', "the pseudonym's address, which `network settlement` shows instead of a name")
     .action(async (text, options) => (await actions()).revokePseudonym(text, options));
   operatorCommand(
     member,

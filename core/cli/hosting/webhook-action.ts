@@ -24,9 +24,10 @@ export async function webhook(action: WebhookChange['action'] | 'show', options:
   const problem = failure && `${english(failure.what)} ${english(failure.remedy)}`;
   addResult('webhook show', { host, waiting, failure: problem });
   if (host === null) return print(`No webhook is set. Set one with: ${command('webhook set', options.home)}`);
-  if (action === 'show') printFields({ webhook: host, 'waiting changes': String(waiting) });
+  if (action === 'show') printFields({ webhook: host, 'notifications not yet sent': String(waiting) });
   else print(`The webhook at ${host} has accepted a test message.`);
-  if (action === 'set') print(`Changes of health are posted while ${isOperator ? 'your authority' : '`vouchsafe run`'} is running.`);
+  if (action === 'set')
+    print(`Problems and recoveries are reported while ${isOperator ? 'your authority' : '`vouchsafe run`'} is running.`);
   if (problem !== null) print(problem);
 }
 
@@ -34,7 +35,7 @@ function readUrl({ urlFd, urlFile }: WebhookOptions): Promise<string> {
   return readPassphrase(secretFrom(urlFd, '--url-fd', 'URL of the webhook: ', urlFile)).catch((error: unknown) => {
     if (!isAppError(error)) throw error;
     if (urlFd === undefined && urlFile !== undefined)
-      throw argumentInvalid('the file of --url-file cannot be read, or its first line is no URL');
+      throw argumentInvalid('the file of --url-file cannot be read, or its first line is not a URL');
     throw argumentInvalid('no URL could be read; paste it at a terminal, or pass it as one line through --url-file or --url-fd');
   });
 }

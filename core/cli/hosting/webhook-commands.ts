@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
 export function webhookCommand(): Command {
-  const webhook = new Command('webhook').description('post each change of health to your chat or monitoring service');
+  const webhook = new Command('webhook').description('notify your chat or monitoring service when something stops working or recovers');
   const add = (name: 'set' | 'show' | 'test' | 'remove', description: string) =>
     homeCommand(webhook, name, description, { home: 'your home, or the folder of your running node or network' }).action(async (options) =>
       (await import('./webhook-action.ts')).webhook(name, options),

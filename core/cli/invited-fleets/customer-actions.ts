@@ -15,7 +15,8 @@ export async function list(typed: string, options: HomeOptions): Promise<void> {
   addEntries('fleet customers', views);
   for (const view of views) printCustomer(name, view, options);
   const [first] = views;
-  if (first === undefined) print(`No customer yet: ${command(`fleet invite ${shellWord(name)} CUSTOMER --out FOLDER`, options.home)}`);
+  if (first === undefined)
+    print(`No customer yet. Invite one with: ${command(`fleet invite ${shellWord(name)} CUSTOMER --out FOLDER`, options.home)}`);
   else print('', `The code for all customers: ${first.code}`);
   const obstacles = new Set(views.flatMap(({ obstacle }) => (obstacle ? `${english(obstacle.what)} ${english(obstacle.remedy)}` : [])));
   warn(...obstacles);
@@ -27,11 +28,13 @@ export async function withdraw(typed: string, customer: string, options: ExtrasO
   const view = await withMember(options, (call) => call('customer.withdraw', { name, customer: customerArgument(customer) }));
   addResult('fleet withdraw', view);
   printCustomer(name, view, options);
-  print('The file is void, and no machine of this customer delivers. The rows stay in the table.');
+  print("The invitation is withdrawn, and this customer's machines send no more data. Their rows stay in the table.");
   await withNodeAdmissions(options, async (node) => {
     if (node !== null) await node.withdrawIfOpen(view.admissionId);
     else if (view.admissionId !== null && view.bound === null)
-      warn(`The file may still admit a newcomer to the network. Repeat this with --network-home, or withdraw ${view.admissionId} there.`);
+      warn(
+        `Somebody may still be able to join the network with the file. To prevent that, repeat this command with --network-home, or ask the operator to withdraw the invitation ${view.admissionId}.`,
+      );
   });
 }
 
@@ -58,8 +61,10 @@ function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions)
   // Without the node's folder, the old admission would stay open, and the new file would have none.
   const admitting = admissionId === null ? '' : ' --network-home DIR';
   const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again${admitting} --out FOLDER`, home);
-  print(`  SECOND USE by ${secondUses.join(', ')}. It joins nothing.`);
-  print(`  Call the customer. If its program does not show the state "bound", issue the file again: ${again}`);
+  print(`  SECOND USE by ${secondUses.join(', ')}. No machines were added for this second user.`);
+  print(
+    `  Call the customer. If \`fleet supplied list\` does not show the state "bound" there, somebody else accepted the invitation first. Replace it with: ${again}`,
+  );
 }
 
 function machineLine({ machine, state, refusal, declined, unanswered }: CustomerMachineView): string {

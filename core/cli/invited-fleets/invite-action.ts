@@ -51,19 +51,19 @@ export async function invite(typed: string, names: readonly string[], options: I
         else print(`${written.customer}: ${written.path}${written.isNew ? '' : '  (exists, and stays as it is)'}`);
         if (isReissued)
           print(
-            '  The earlier file is void, and its machines have ended. Their rows stay, and they continue once they are supplied again.',
+            '  The earlier invitation is cancelled, and its machines have stopped sending. Their rows stay in the table. They continue when the customer adds them with the new invitation.',
           );
       }
     });
 
-    print('', 'Send each file only to its customer. It binds the first who uses it.');
-    if (networkHome === undefined) print('A customer who is no member yet must wait until the operator approves it.');
+    print('', 'Each invitation works only once, so send each file only to its customer.');
+    if (networkHome === undefined) print('A customer who is new to the network must wait until the operator approves the membership.');
     print(`Each customer will ask you by phone for this code: ${invitations[0]?.code}`);
-    print(`Machines join by themselves while this runs: ${command('run', home)}`);
-    print(`See who has answered: ${command(`fleet customers ${shellWord(name)}`, home)}`);
+    print(`Your customers' machines are added automatically while this runs: ${command('run', home)}`);
+    print(`See who has accepted: ${command(`fleet customers ${shellWord(name)}`, home)}`);
     if (!(await call('fleet.get', { name })).checkColumns)
       warn(
-        `The table does not say which periods miss the template. Add that: ${command(`fleet change ${shellWord(name)} --check-columns`, home)}`,
+        `The table does not mark periods with missing readings or with values outside the template's ranges. To add columns for that, run: ${command(`fleet change ${shellWord(name)} --check-columns`, home)}`,
       );
   });
 }

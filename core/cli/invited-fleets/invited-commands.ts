@@ -11,7 +11,7 @@ const customer = () => import('./supplied-actions.ts');
 export function withInvitedFleets(fleet: Command): Command {
   addMakerCommands(fleet);
   addSupplyCommand(fleet);
-  addSuppliedCommands(fleet.command('supplied').description('list, pause or end the machines with which you supply a fleet'));
+  addSuppliedCommands(fleet.command('supplied').description("list, pause or stop the machines whose data you send to a maker's fleet"));
   return fleet;
 }
 
@@ -22,27 +22,36 @@ function addMakerCommands(fleet: Command): void {
       .option('--network-home <folder>', `${purpose}, as the operator of this node`)
       .option('--network-passphrase-fd <number>', "read that node's passphrase from this file descriptor (default: that of your home)");
 
-  const invite = about('invite', 'write an invitation for each customer; its machines then join by themselves')
-    .argument('[customers...]', 'your names for the customers, which their files show')
+  const invite = about('invite', 'write an invitation for each customer; when a customer accepts, its machines are added automatically')
+    .argument('[customers...]', 'your names for the customers; each customer sees its name in its invitation')
     .option('--list <file>', 'a CSV file with a customer in each row, in the column "name"; a column "coins" is optional')
     .requiredOption('--out <folder>', 'the folder for the files')
-    .option('--machines <number>', `the most machines of each customer (default: as before, or ${invitationDefaults.machinesMax})`)
+    .option('--machines <number>', `how many machines each customer may add (default: as before, or ${invitationDefaults.machinesMax})`)
     .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
     .option('--terms-file <file>', 'a text file with the terms under which you use the data')
     .option('--sender <name>', 'your name in the invitation, or "" for none (default: the name with which you joined)')
-    .addOption(new Option('--again', 'void the earlier file and end its machines, and write a new one').conflicts('list'));
-  withNode(invite, 'admit newcomers in advance')
+    .addOption(
+      new Option(
+        '--again',
+        "replace the customer's invitation with a new one; its machines stop sending until the customer adds them again",
+      ).conflicts('list'),
+    );
+  withNode(invite, 'let customers who are new to the network join without waiting for approval')
     .option('--coins <amount>', 'with --network-home: starting coins for each newcomer (default: none)')
-    .option('--days <number>', `with --network-home: days until the admission expires (default: ${invitationDefaults.days})`)
+    .option(
+      '--days <number>',
+      `with --network-home: days until the file can no longer be used to join the network (default: ${invitationDefaults.days})`,
+    )
     .action(async (name, customers, options) => (await import('./invite-action.ts')).invite(name, customers, options));
 
-  about('customers', 'add the new machines, and list the customers with their states').action(async (name, options) =>
-    (await maker()).list(name, options),
+  about('customers', 'list the invited customers and their states, and add any new machines of theirs to the fleet').action(
+    async (name, options) => (await maker()).list(name, options),
   );
   const withdraw = about('withdraw', "end a customer's invitation and all its machines; their rows stay in the table");
-  withNode(withdraw.argument('<customer>', 'name of the customer'), 'also withdraw an unused admission').action(
-    async (name, who, options) => (await maker()).withdraw(name, who, options),
-  );
+  withNode(
+    withdraw.argument('<customer>', 'name of the customer'),
+    'also prevent anybody from joining the network with the unused invitation',
+  ).action(async (name, who, options) => (await maker()).withdraw(name, who, options));
   about('readmit', 'let an invited machine that you have removed join again')
     .argument('<machine>', 'its name in the fleet, such as Acme/press1')
     .action(async (name, machine, options) => (await maker()).readmit(name, machine, options));
@@ -50,33 +59,44 @@ function addMakerCommands(fleet: Command): void {
 
 function matchingOptions(command: Command): Command {
   return command
-    .option('--columns <series=title...>', "the series for the template's columns; further machines follow the first")
+    .option(
+      '--columns <series=title...>',
+      'which series of your source fills each column of the template; the choice for the first machine is reused for the others',
+    )
     .addOption(withoutOption())
     .option('--unit <title=unit...>', 'the units of series for which the source names none, such as temperature=°F')
     .addOption(differenceOption())
-    .option('--yes', 'agree to what leaves, and ask nothing');
+    .option('--yes', 'agree to send the data without being asked');
 }
 
 function addSupplyCommand(fleet: Command): void {
-  const supply = homeCommand(fleet, 'supply', "accept a maker's invitation, and send it the data of your machines; repeat it to go on")
+  const supply = homeCommand(
+    fleet,
+    'supply',
+    "accept a machine maker's invitation, and send your machines' data to that maker; repeat the command to continue or to add machines",
+  )
     .argument('<invitation>', "the maker's file, or the name of a fleet that you supply already")
     .option('--code <code>', 'the code that the maker tells you by phone; you need it once for each maker')
     .option('--source <source>', 'the source that has the readings')
     .option('--machine <names...>', 'your names for the machines, which the maker sees');
   matchingOptions(supply)
-    .addOption(new Option('--past', 'also send the past hours that the source has (default: only the coming ones)').conflicts('from'))
-    .option('--from <time>', 'also send the past hours from this date or time on')
-    .option('--dry-run', 'only say what the file asks for, and what one machine would send')
-    .option('--name <name>', "to join: your real name, which only the network's operators see (default: the name in the file)")
-    .option('--contact <text>', 'to join: how the operator reaches you', 'none given')
     .addOption(
-      new Option('--delegate <delegate>', 'sign the invitation for this delegate of yours, by name or number').conflicts([
-        'source',
-        'machine',
-        'dryRun',
-      ]),
+      new Option('--past', 'also send the earlier readings that the source has stored (default: only new readings)').conflicts('from'),
     )
-    .option('--out <file>', 'with --delegate: the invitation with which the delegate then supplies')
+    .option('--from <time>', 'also send the stored readings from this date or time on')
+    .option('--dry-run', 'only say what the file asks for, and what one machine would send')
+    .option(
+      '--name <name>',
+      "if you are new to the network: your real name, which only the network's operators see (default: the name in the file)",
+    )
+    .option('--contact <text>', 'if you are new to the network: how the operator reaches you', 'none given')
+    .addOption(
+      new Option(
+        '--delegate <delegate>',
+        'let a delegate of yours, such as a gateway, accept the invitation; give its name or number',
+      ).conflicts(['source', 'machine', 'dryRun']),
+    )
+    .option('--out <file>', "with --delegate: the file to write, which you then accept in the delegate's home")
     .action(async (invitation, options) => (await import('./supply-action.ts')).supply(invitation, options));
 }
 
@@ -89,16 +109,16 @@ function addSuppliedCommands(supplied: Command): void {
   homeCommand(supplied, 'list', 'list the fleets that you supply, and your machines').action(async (options) =>
     (await customer()).list(options),
   );
-  machines('pause', 'send nothing for now; the source keeps the readings').action(async (fleet, names, options) =>
+  machines('pause', 'pause sending; the source keeps collecting readings').action(async (fleet, names, options) =>
     (await customer()).pause(fleet, names, options),
   );
-  machines('resume', 'go on after a pause')
-    .option('--with-paused', 'also send the hours of the pause (default: they never leave)')
+  machines('resume', 'resume sending after a pause')
+    .option('--with-paused', 'also send the readings that were collected during the pause (default: they are never sent)')
     .action(async (fleet, names, options) => (await customer()).resume(fleet, names, options));
-  machines('end', 'send nothing more; the maker keeps what has arrived').action(async (fleet, names, options) =>
+  machines('end', 'stop sending permanently; the maker keeps the data that it has received').action(async (fleet, names, options) =>
     (await customer()).end(fleet, names, options),
   );
-  const answer = about('answer', "choose a series for the fleet's new columns, or decline them").argument(
+  const answer = about('answer', 'decide whether to send the columns that the maker has added, and choose their series').argument(
     '[machines...]',
     'names of the machines (default: all with a new column)',
   );

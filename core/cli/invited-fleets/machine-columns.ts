@@ -56,11 +56,11 @@ export function leavingLines({ columns, cadence }: Template, machine: string, ma
   const lines = columns.flatMap((column) => {
     const match = matched.find(({ title }) => title === column.title);
     if (match === undefined) return [];
-    if (match.series === null) return `  nothing as "${column.title}"`;
+    if (match.series === null) return `  "${column.title}" stays empty`;
     const rule = cadence.every === null ? 'every reading' : `${takeOf(column, cadence)} of each ${intervalText(cadence.every.ms)}`;
     return `  ${match.series}${match.unit ? ` (in ${unitForPeople(match.unit)})` : ''} as "${column.title}": ${english(contentOf(column))}, ${rule}`;
   });
-  return [`What leaves of the machine ${machine}:`, ...lines];
+  return [`What is sent from the machine ${machine}:`, ...lines];
 }
 
 /** The user must see what it agrees to, also if the output goes to a file. */
@@ -69,8 +69,8 @@ export async function requireAgreement(machine: string, lines: readonly string[]
   warn(...lines);
   if (await confirms(question)) return;
   throw new AppError('ANSWER_NEEDED', {
-    what: `You have not agreed to what leaves of the machine ${machine}.`,
-    consequence: 'None of this leaves. What you have agreed to before stays as it is.',
+    what: `You have not agreed to send this data from the machine ${machine}.`,
+    consequence: 'None of this data is sent. Anything that you agreed to earlier is unchanged.',
     remedy: canAsk()
       ? `Repeat the command to decide again. To choose other series, name only ${machine}, and add --columns SERIES=TITLE or --without TITLE.`
       : 'To agree without a question, add --yes.',

@@ -9,14 +9,15 @@ import { confirms } from '../questions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
-import { printSupply } from './supply-output.ts';
+import { printSupply, stopLine } from './supply-output.ts';
 
 type MachineOptions = HomeOptions & { readonly all?: boolean };
 
 export async function list(options: HomeOptions): Promise<void> {
   const views = await withMember(options, (call) => call('supply.refresh', {}));
   addEntries('fleet supplied list', views);
-  if (views.length === 0) print(`You supply no fleet. With a maker's invitation, run: ${command('fleet supply FILE', options.home)}`);
+  if (views.length === 0)
+    print(`You do not send data to any fleet. To accept a machine maker's invitation, run: ${command('fleet supply FILE', options.home)}`);
   for (const view of views) printSupply(view, options.home);
 }
 
@@ -37,9 +38,14 @@ export async function pause(fleet: string, names: readonly string[], options: Ma
 
 export async function resume(fleet: string, names: readonly string[], options: MachineOptions & { withPaused?: boolean }): Promise<void> {
   const chosen = parseMachines(fleet, names, options);
-  const withPaused = options.withPaused ?? (await confirms('Should the hours of the pause leave too? Press Enter for no.'));
+  const withPaused =
+    options.withPaused ?? (await confirms('Also send the readings that were collected during the pause? Press Enter for no.'));
   report(await withMember(options, (call) => call('supply.resume', { ...chosen, withPaused })), options);
-  print(withPaused ? 'The hours of the pause leave too.' : 'The hours of the pause never leave, including the current one.');
+  print(
+    withPaused
+      ? 'The readings that were collected during the pause are sent too.'
+      : 'The readings that were collected during the pause are never sent. This includes the current period.',
+  );
 }
 
 export async function end(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {
@@ -57,7 +63,7 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
     const { supplyId: supply, template, machines } = view;
     const chosen =
       names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
-    if (chosen.length === 0) printMessage('No column waits for an answer.');
+    if (chosen.length === 0) printMessage('The maker has asked for no new column that you need to decide on.');
     for (const [place, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
       // A decision against a column holds for all these machines.
       const flags = { ...flagsFor(place, options), without: options.without?.filter((title) => unanswered.includes(title)) ?? [] };
@@ -67,8 +73,13 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
       if (open.length === 0) continue;
       const columns = await matchMachine(call, open, { supply, machine, source }, flags);
       const lines = leavingLines(template, machine, columns);
+      const consentLines = [
+        ...lines,
+        "Those who can read this machine's other columns can read these too.",
+        stopLine(view, machine, options.home),
+      ];
       if (columns.every(({ series }) => series === null)) printMessage(...lines);
-      else await requireAgreement(machine, lines, `Send this of ${machine} from now on?`, options);
+      else await requireAgreement(machine, consentLines, `Send these columns of ${machine} from now on?`, options);
       view = await call('supply.answer', { supply, machine, columns });
     }
     report(view, options);

@@ -26,7 +26,7 @@ import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
-import { invitationLines, printSupply, termsLines } from './supply-output.ts';
+import { invitationLines, printSupply, stopLine, termsLines } from './supply-output.ts';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
 
@@ -81,9 +81,12 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
 
 /** Returns the last code that was typed. A wrong one is asked for again, because the sender is still on the phone. */
 async function askForCode(maker: Hex): Promise<string | undefined> {
-  let code = (await ask('Call the sender at a number that you know. Which code does it tell you?')) || undefined;
+  let code =
+    (await ask(
+      'To check that this invitation is genuine, call its sender at a number that you already know, and ask for the code. What is the code?',
+    )) || undefined;
   while (code !== undefined && !isSameCode(code, makerCode(maker))) {
-    const again = await ask('This invitation has another code. Did you mistype it? Type the code again, or press Enter to stop.');
+    const again = await ask('That code does not match this invitation. Did you mistype it? Type the code again, or press Enter to stop.');
     if (!again) break;
     code = again;
   }
@@ -116,7 +119,7 @@ async function accept(call: Call, invitation: string, options: SupplyOptions & {
 async function handOver(call: Call, { supplyId }: SupplyView, options: SupplyOptions): Promise<void> {
   const path = resolve(options.out ?? '');
   if (existsSync(path) && fleetInvitationIn(await textFile(path, verbatim('the file for --out')))?.mandate === undefined)
-    throw argumentInvalid(`the file ${path} exists, and is no invitation for a delegate; choose another name for --out`);
+    throw argumentInvalid(`the file ${path} exists, and is not an invitation for a delegate; choose another name for --out`);
   const delegate = await workingDelegate(call, options.delegate);
   const { invitation } = await call('supply.handOver', { supply: supplyId, delegate: delegate.address });
   await writeFileAtomically(path, utf8(invitation));
@@ -131,9 +134,11 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
   let view = accepted;
   await requireReadings(call, view, options);
   const names = options.machine ?? (yes ? [] : await askForMachines());
-  if (names.length === 0) throw answerNeeded('No machine is named.', 'Add --machine with your name for each machine.');
+  if (names.length === 0)
+    throw answerNeeded('You have not said which machines should send data.', 'Add --machine with your name for each machine.');
   const asksPast = canAsk() && !yes && !dryRun && options.fromMs === undefined && !options.past;
-  const sendsPast = options.past || (asksPast && (await confirms('Should the past hours in the source leave too? Press Enter for no.')));
+  const sendsPast =
+    options.past || (asksPast && (await confirms('Also send the earlier readings that the source has stored? Press Enter for no.')));
   const fromMs = sendsPast ? 0 : options.fromMs;
   const named = { supply: view.supplyId, source };
   const unaccepted = dryRun ? { invitation: options.invitation } : {};
@@ -142,20 +147,25 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
     const flags = flagsFor(place, options);
     const isSupplied = view.machines.some(({ name, state }) => nameKey(name) === nameKey(machine) && state !== 'ended');
     if (isSupplied && flags.columns === undefined) {
-      printMessage(`You supply the machine ${machine} already.`);
+      printMessage(`You have already added the machine ${machine}.`);
       continue;
     }
     const columns = await matchMachine(call, view.template.columns, { ...named, ...unaccepted, machine }, flags);
     const choice = { ...named, machine, columns, fromMs };
     const plan = await call('supply.plan', { ...choice, ...unaccepted });
     if (isSupplied) continue;
-    const lines = [...leavingLines(view.template, machine, columns), ...planLines(plan), ...(place === 0 ? commonLines(view, plan) : [])];
+    const lines = [
+      ...leavingLines(view.template, machine, columns),
+      ...planLines(plan),
+      ...(place === 0 ? commonLines(view, plan) : []),
+      stopLine(view, machine, options.home),
+    ];
     if (dryRun) {
       print(...lines);
       addResult('fleet supply', { plan: { ...plan, columns } });
       break;
     }
-    await requireAgreement(machine, lines, `Supply ${machine}?`, options);
+    await requireAgreement(machine, lines, `Start sending the data of ${machine}?`, options);
     view = await call('supply.add', choice);
     addResult('fleet supply', view);
   }
@@ -175,7 +185,7 @@ async function requireReadings(call: Call, view: SupplyView, { source, home, dry
 async function askForMachines(): Promise<string[]> {
   for (;;) {
     const answer = await ask(
-      'Which machines do you supply? Type your names for them, with commas between them. The maker sees these names.',
+      'Which machines should send data? Type your names for them, with commas between them. The maker sees these names.',
     );
     const names = (answer ?? '').split(',').flatMap((name) => name.trim() || []);
     const invalid = names.find((name) => !isMachineName(name));
@@ -185,7 +195,10 @@ async function askForMachines(): Promise<string[]> {
 }
 
 function planLines({ fromMs, warnings }: SharePlanView): string[] {
-  return [...(fromMs === null ? [] : [`No reading before ${formatMs(fromMs)} leaves.`]), ...warnings.map((warning) => english(warning))];
+  return [
+    ...(fromMs === null ? [] : [`Readings from before ${formatMs(fromMs)} are not sent.`]),
+    ...warnings.map((warning) => english(warning)),
+  ];
 }
 
 /** What holds for every machine. */
@@ -196,7 +209,7 @@ function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
 
 function nextSteps({ supplyId, machines }: SupplyView, { home }: HomeOptions): string[] {
   const adding = command(`fleet supply ${supplyId} --source SOURCE --machine NAME`, home);
-  if (machines.length > 0) return [`The machines deliver while this runs: ${command('run', home)}`, `Add a further one with: ${adding}`];
+  if (machines.length > 0) return [`The machines deliver while this runs: ${command('run', home)}`, `Add another machine with: ${adding}`];
   return [
     `Connect your machines with ${command('source add SOURCE ADDRESS', home)}, and start: ${command('run', home)}`,
     `Then add them with: ${adding}`,

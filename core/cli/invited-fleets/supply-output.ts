@@ -4,7 +4,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { Template } from '../../sharing/listings/template.ts';
-import { command } from '../command-hints.ts';
+import { command, shellWord } from '../command-hints.ts';
 import { print, setExitCode, warn } from '../output.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
@@ -23,8 +23,13 @@ export function invitationLines({ from, invitee, template, terms, machinesMax }:
 
 export function termsLines(terms: string | null): string[] {
   return terms === null
-    ? ['The maker agrees to no terms of use.']
+    ? ['Terms of use: None specified']
     : ['The maker agrees to these terms of use:', ...terms.split('\n').map((line) => `  | ${line}`)];
+}
+
+/** Says how to stop, before the user agrees to send a machine's data. */
+export function stopLine({ supplyId }: SupplyView, machine: string, home: string): string {
+  return `To stop sending at any time, run: ${command(`fleet supplied end ${supplyId} ${shellWord(machine)}`, home)}`;
 }
 
 /** Sets the exit status if the last step with the storage nodes has failed. */
@@ -36,13 +41,15 @@ export function printSupply(view: SupplyView, home: string): void {
   if (view.hasSecondUse) print(`  ${english(secondUseNote)}`);
   const unanswered = new Set(machines.flatMap((machine) => machine.unanswered));
   if (unanswered.size > 0)
-    print(`  The maker asks for ${[...unanswered].join(', ')}. Decide with: ${command(`fleet supplied answer ${supplyId}`, home)}`);
+    print(
+      `  The maker asks for new columns: ${[...unanswered].join(', ')}. Decide whether to send them with: ${command(`fleet supplied answer ${supplyId}`, home)}`,
+    );
   if (machines.some((machine) => machine.state === 'restored'))
     print(
-      `  This home was restored, so nothing leaves. If the machines should go on: ${command(`fleet supplied confirm ${supplyId}`, home)}`,
+      `  This home was restored from a backup, so no data is sent. To resume sending, run: ${command(`fleet supplied confirm ${supplyId}`, home)}`,
     );
   if (obstacle === null) return;
-  warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`, 'Your changes are stored, and `vouchsafe run` passes them on.');
+  warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`, 'Your changes are saved. `vouchsafe run` sends them as soon as it can.');
   setExitCode(1);
 }
 
@@ -55,6 +62,6 @@ function machineLine({ name, state, hasJoined, refusal, delivered, delivery }: S
     state,
     `delivered: ${delivered}`,
     ...(note ? [english(note)] : []),
-    ...(waits ? ["Waiting for the maker's program."] : []),
+    ...(waits ? ["Waiting for the maker's Vouchsafe to add this machine."] : []),
   ].join('  ');
 }

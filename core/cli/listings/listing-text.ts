@@ -66,7 +66,7 @@ export function describeCompleteness({ promise: { coverage, maxGapSeconds, minRo
 
 export function describeDeadline(recordWithinSeconds: number | null): string {
   if (recordWithinSeconds === null) return 'none';
-  return `each period is recorded within ${intervalText(1000 * recordWithinSeconds)} of its end, or is not sold`;
+  return `each period is recorded within ${intervalText(1000 * recordWithinSeconds)} of its end, or is not sent`;
 }
 
 export function describeRows({ every, takes }: Pick<CadenceView, 'every' | 'takes'>): string {

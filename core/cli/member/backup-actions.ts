@@ -83,7 +83,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   if (summary.kind === 'network' || summary.kind === 'pkg')
     printMessage(
       `Repeat every revocation since ${new Date(summary.createdAtMs).toISOString()}, because those members may be able to trade again.`,
-      'Repeat later approvals too. If the chain went back, ask all members to start their programs.',
+      'Also approve again the members who were approved after the backup. If the restore has lost recent blocks, ask all members to start Vouchsafe.',
     );
   if (summary.cancelledInvitations > 0)
     warn(`Open invitations are cancelled, because somebody may have used them since: ${summary.cancelledInvitations}. Invite again.`);
@@ -104,7 +104,9 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (report.pending !== undefined)
-    printMessage(`You can trade now. Older datasets left to fetch: ${report.pending}. They follow during: ${commandLine('run', home)}`);
+    printMessage(
+      `You can trade now. Older datasets left to fetch: ${report.pending}. They are fetched while this runs: ${commandLine('run', home)}`,
+    );
   if (report.restored.some(({ kind }) => kind === 'subscription'))
     print(`To continue your subscriptions, see: ${commandLine('subscription found', options.home)}`);
   if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
@@ -117,7 +119,7 @@ function progressPrinter(home: string): (progress: RestoreProgress) => void {
     if (!step.startsWith('older-') || done === total) return;
     if (last === undefined)
       warn(
-        `Your home is usable now. You may interrupt this command, and any older datasets then follow during: ${commandLine('run', home)}`,
+        `Your home is usable now. You may interrupt this command, and any older datasets are then fetched while this runs: ${commandLine('run', home)}`,
       );
     const line = `Restoring older ${step === 'older-datasets' ? 'datasets' : 'sales'}: ${5 * Math.floor((20 * done) / total)} %`;
     if (line !== last) warn(line);

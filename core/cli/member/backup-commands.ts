@@ -34,8 +34,8 @@ export function backupCommand(): Command {
   const scheduled = "the network's folder, or the home of a PKG or a storage node";
   secret(home(schedule.command('set').description('set or change the schedule; omitted options keep their values'), scheduled))
     .option('--folder <folder>', 'an existing folder for the backups, best on another disk')
-    .option('--every-hours <number>', 'hours between two backups (at first 24)')
-    .option('--keep <number>', "how many of this schedule's backups stay; older ones go once a new one is verified (at first 7)")
+    .option('--every-hours <number>', 'hours between two backups (initially 24)')
+    .option('--keep <number>', 'how many scheduled backups to keep; older ones are deleted once a new one is verified (initially 7)')
     .action(async (options) => (await scheduleActions()).set(options));
   schedule
     .command('show')
@@ -53,7 +53,7 @@ export function backupCommand(): Command {
 export function identityRestoreCommand(): Command {
   return new Command('restore')
     .description('fetch your datasets and trades from the network, after joining with your recovery phrase')
-    .requiredOption('--home <folder>', 'your home')
+    .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .option('--background', 'end as soon as the home is usable; `run` fetches the older datasets')
     .action(async (options) => (await actions()).restoreIdentity(options));

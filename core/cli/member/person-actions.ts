@@ -50,7 +50,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const { network: networkFile, admission, invitee } = file;
   requireComparedCode(file, options.networkCode);
   const named = typed ?? (invitee === undefined || restored ? undefined : parseApplicant({ ...options, name: invitee }));
-  if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
+  if (named === undefined && !restored) throw argumentInvalid('this file does not contain your name; add --name with your real name');
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
 
   const applicant = named && { ...named, admission };
@@ -79,7 +79,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const participant = await withLatestNetwork(opened, joining, (error) => printMessage(error.message));
   try {
     if ((await participant.membership.resume()) === undefined)
-      throw argumentInvalid('this network has no name and contact for these words; check the network file, or repeat with --name');
+      throw argumentInvalid('this network knows no member with this recovery phrase; check the network file, or repeat with --name');
     printAdmission(await participant.membership.application(), options.home, true);
   } finally {
     await participant.close();
@@ -101,9 +101,10 @@ function requireComparedCode(file: JoiningFile, typed: string | undefined): void
     });
   if (!isSameCode(typed, signerCode(signer)))
     throw new AppError('NETWORK_CODE_DIFFERS', {
-      what: `The network in this ${kind === 'network' ? 'file' : 'invitation'} has another code.`,
+      what: `The code that you entered does not match the network in this ${kind === 'network' ? 'file' : 'invitation'}.`,
       consequence: 'Nothing was sent to it, and no home was made.',
-      remedy: 'Check the code with the sender. If it is right, the file is not the one that was sent.',
+      remedy:
+        'Check the code with the sender. If you typed it correctly, do not use this file, because it is not the one that the sender made.',
     });
 }
 
@@ -121,7 +122,7 @@ export async function addRole(name: string, options: HomeOptions & { readonly ag
     addResult('identity add-role', request);
     printRoleRequest(request, options.home);
     if ((await call('identity.stored', {})).pseudonyms.length === 0)
-      print(`No pseudonym yet: ${commandLine('identity enrol', options.home)}`);
+      print(`You have no pseudonym (address in the network) yet. Create one with: ${commandLine('identity enrol', options.home)}`);
   });
 }
 
@@ -194,7 +195,7 @@ export async function renew(options: HomeOptions & { readonly pseudonym?: string
       print(`pseudonym ${index}  ${address}  ${words}`);
     }
     if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
-      print('An enrolment can be renewed only in its last six months.');
+      print('A pseudonym can be renewed only in the six months before it expires.');
   });
 }
 
@@ -213,7 +214,7 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
     );
     addResult('identity withdraw', { to, wei, blockNumber });
     if (blockNumber !== null) print(`${roundedCoins(wei)} coins paid to ${to}, final in block ${blockNumber}`);
-    else print(`The market holds nothing for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
+    else print(`There are no coins to withdraw for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
   });
 }
 
@@ -253,7 +254,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     if (identity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${identity.text.what}`);
     else if (identity.isRestorable)
       print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
-    else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
+    else print(`You have no pseudonym (address in the network) yet. Create one with: ${commandLine('identity enrol', home)}`);
   } else if (identity instanceof AppError) {
     addResult('identity show', { pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorFields(identity) })) });
     for (const { index, address } of stored.pseudonyms) print(`pseudonym ${index}  ${address}  coins not known. ${identity.text.what}`);
@@ -320,7 +321,8 @@ function printAdmission(admission: AdmissionView, home: string, restored: boolea
   print(`application ${applicationId} is ${state}`);
   printCompanies(admission);
   if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);
-  else if (state === 'approved') print(`Enrol pseudonyms with: ${commandLine('identity enrol', home)}`);
+  else if (state === 'approved')
+    print(`Next, create your pseudonyms (your addresses in the network) with: ${commandLine('identity enrol', home)}`);
   else print(`After the operator has approved the application, run: ${commandLine('identity enrol', home)}`);
 }
 

@@ -11,7 +11,10 @@ export function personCommands(): Command[] {
     .requiredOption('--home <folder>', 'folder for the new home')
     .requiredOption('--network <file>', 'the network file, or an invitation')
     .option('--network-code <code>', "the network's code, which the sender tells you by phone (required for an invitation)")
-    .option('--name <name>', "your real name: only the PKG's operator sees it (required, unless you restore or the invitation names you)")
+    .option(
+      '--name <name>',
+      "your real name: only the network's operator sees it (required, unless you restore or the invitation names you)",
+    )
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
@@ -23,20 +26,22 @@ export function personCommands(): Command[] {
         command.error("error: required option '--name <name>' not specified", { code: 'commander.missingMandatoryOptionValue' });
       await (await actions()).join(options);
     });
-  const identity = new Command('identity').description('your application and your pseudonyms');
+  const identity = new Command('identity').description('manage your membership and your pseudonyms (your addresses in the network)');
   const home = (command: Command) =>
     command
-      .requiredOption('--home <folder>', 'your home')
+      .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
   home(identity.command('apply').description('apply for membership, if that failed during join'))
-    .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
+    .requiredOption('--name <name>', "your real name: only the network's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
     .action(async (options) => (await actions()).applyAgain(options));
   home(
     identity
       .command('add-role')
-      .description('ask for a further role, for all your pseudonyms and delegates; members can then guess that these belong together'),
+      .description(
+        'ask to become an owner or a buyer as well; all your pseudonyms and delegates get the role, so other members may guess that they belong together',
+      ),
   )
     .argument('<role>', 'owner or buyer')
     .option('--again', 'ask once more after a refusal')
@@ -47,7 +52,7 @@ export function personCommands(): Command[] {
   home(identity.command('show').description('show your application, your pseudonyms, their coins and when they expire')).action(
     async (options) => (await actions()).show(options),
   );
-  home(identity.command('enrol').description('enrol and record new pseudonyms'))
+  home(identity.command('enrol').description('create new pseudonyms, and register them with the network'))
     .option('--count <number>', 'number of pseudonyms', '4')
     .action(async (options) => (await actions()).enrol(options));
   home(identity.command('renew').description('renew your pseudonyms now; trading commands and `run` also do this when it is due'))
@@ -71,7 +76,7 @@ export function personCommands(): Command[] {
   const list = (command: Command) =>
     home(command)
       .option('--search <words>', 'list only entries that contain all of these words')
-      .option('--offset <number>', 'leave out this many entries')
+      .option('--offset <number>', 'skip this many entries at the start of the list')
       .option('--limit <number>', 'list at most this many entries');
   const history = new Command('history').description('the recorded events of your requests, datasets and trades');
   list(history.command('list').description('list your history, newest first'))
@@ -88,10 +93,10 @@ export function personCommands(): Command[] {
     .argument('<address>', 'the address of a pseudonym')
     .argument('[name]', 'the name; leave it out to remove the name')
     .action(async (address, name, options) => (await historyActions()).namePerson(address, name, options));
-  const outbox = home(new Command('outbox').description('list your steps that are not recorded yet')).action(async (options) =>
-    (await historyActions()).listOutbox(options),
+  const outbox = home(new Command('outbox').description('list your actions that the network has not recorded yet')).action(
+    async (options) => (await historyActions()).listOutbox(options),
   );
-  const queue = new Command('queue').description('your work that waits for the network');
+  const queue = new Command('queue').description('list or cancel the work that waits until you are back online');
   home(queue.command('list').description('list the work that will be sent when you are back online')).action(async (options) =>
     (await queueActions()).listQueue(options),
   );
@@ -101,7 +106,7 @@ export function personCommands(): Command[] {
   const status = home(
     new Command('status').description("show which of the network's services answer, any warnings, and whether your data flows"),
   )
-    .option('--dismiss <company>', 'remove the warning about this company first')
+    .option('--dismiss <company>', 'dismiss the warning about this company, then show the status')
     .action(async (options) => (await import('./status-action.ts')).showStatus(options));
   return [join, identity, activity, history, people, outbox, queue, status];
 }

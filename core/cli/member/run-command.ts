@@ -4,8 +4,8 @@ import { metricsOption } from '../hosting/metrics-option.ts';
 
 export function runCommand(): Command {
   return new Command('run')
-    .description('keep your trades, feeds, subscriptions and membership going without a window; other commands still work')
-    .requiredOption('--home <folder>', 'your home')
+    .description('keep collecting, sending and receiving data until you stop this command; other commands work while it runs')
+    .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await import('./run-action.ts')).run(options));

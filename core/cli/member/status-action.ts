@@ -20,8 +20,8 @@ const chainLabels = {
 };
 
 const unknownCircuitsLines = [
-  'Warning: the network names programs for proofs that are not part of this version of Vouchsafe.',
-  'They are not run and get none of your data, so requests, offers and deliveries fail.',
+  'Warning: the network asks for proof programs that are not part of this version of Vouchsafe.',
+  'Vouchsafe does not run them, so they get none of your data. However, your requests, offers and deliveries fail, including free shares.',
   'Update Vouchsafe, but not with an installer from the operator. If the warning stays, tell the operator.',
 ];
 
@@ -71,7 +71,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     }),
     ...(trust.authorities.length > 1
       ? { authorities: `${pkg === 'reachable' ? 'a majority answers' : 'no majority answers'} (${trust.authorities.join(', ')})` }
-      : { PKG: pkg === 'reachable' ? 'answers' : 'does not answer' }),
+      : { 'key service': pkg === 'reachable' ? 'answers' : 'does not answer' }),
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
 

@@ -11,6 +11,7 @@ import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
 import { iso } from '../formats.ts';
 import { addResult, alignedRows, print, printFields, warn } from '../output.ts';
+import { periodState } from '../price-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ViewOptions extends HomeOptions {
@@ -164,7 +165,7 @@ async function showPeriods(call: Call, shown: View): Promise<void> {
   const { items } = await call('viewer.periods', shown);
   addResult('view', { periods: items });
   const byState = [...Map.groupBy(items, ({ state }) => state)];
-  const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${state}`);
+  const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${periodState(state)}`);
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
 }
 

@@ -24,7 +24,9 @@ export async function anchor(options: AnchorOptions): Promise<void> {
     for (const { url, height, hash } of conflict) print(`  conflicting block ${height} from ${url}: ${hash}`);
   }
   if (options.reset)
-    print(`The anchor is reset. Verification starts again at the ${options.dropCheckpoint ? 'first block' : 'checkpoint'}.`);
+    print(
+      `The anchor is reset, so this computer has forgotten which blocks it had verified. Verification starts again at the ${options.dropCheckpoint ? 'first block' : 'checkpoint'}.`,
+    );
   else if ([...views.values()].some(hasStopped))
     printMessage(`Once the operator confirms that the network is repaired, run: ${command('network anchor --reset', options.home)}`);
 }

@@ -27,7 +27,7 @@ function reachLine({ state, lastAtMs }: OutsideReach): string {
 
 export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, reach, findings }: NetworkHealth): string[] {
   const summary = [tradingLabels[trading]];
-  if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('The failure of a single company could now stop it.');
+  if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('If one more company fails, trading could stop.');
   if (waitedSeconds === 0) summary.push('No transaction is delayed.');
   else if (waitedSeconds !== null) summary.push(`The oldest transaction has waited ${waitedSeconds} s.`);
   const details = findings.flatMap(({ severity, company, what, remedy }) => [

@@ -88,7 +88,9 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const folders = networkFolders(home, await networkShape(home));
   const { chain, checkpoint } = (await companyNetwork(home)).network;
   if (chain.genesisHash !== null && checkpoint === undefined)
-    printMessage(`This network has no checkpoint against false answers. See the steps with: ${command('network checkpoint', home)}`);
+    printMessage(
+      `This network has no checkpoint yet, so members cannot fully verify the answers of its servers. To see how to publish one, run: ${command('network checkpoint', home)}`,
+    );
 
   const validators = folders.validators.flat();
   const all = [...validators, folders.pkg, ...folders.proxies];

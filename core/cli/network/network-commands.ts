@@ -40,7 +40,7 @@ export function networkCommand(): Command {
   command('start', "run the network's services (chain, PKG, storage nodes) until stopped")
     .addOption(metricsOption())
     .action(async (options) => (await actions()).start(options));
-  command('health', 'show whether trading is possible, and what to mend').action(async (options) =>
+  command('health', 'show whether trading is possible, and what needs fixing').action(async (options) =>
     (await import('./health-action.ts')).health(options),
   );
   command(
@@ -62,9 +62,12 @@ export function networkCommand(): Command {
     .alias('nodes')
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
-    .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; a majority, or 1')
+    .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; choose a majority of them, or 1')
     .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
-  command('checkpoint', 'show whether the network file protects members from false answers, and the steps if it does not')
+  command(
+    'checkpoint',
+    "show whether members can verify the servers' answers with a checkpoint (a trusted block in the network file), and how to publish one",
+  )
     .option('--publish', 'put a checkpoint for the current validators into the network file')
     .action(async (options) => (await import('./checkpoint-action.ts')).checkpoint(options));
   command(
@@ -75,10 +78,18 @@ export function networkCommand(): Command {
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
     .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
     .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
-  command('use', 'take a newer network file, if the network has moved and its old address does not answer', 'your home')
+  command(
+    'use',
+    'switch to a newer network file, if the network has moved and its old address does not answer',
+    'your home: the folder with your keys and data',
+  )
     .argument('<file>', 'the new network file, or a new invitation')
     .action(async (file, options) => (await import('./use-action.ts')).use(file, options));
-  command('reconcile', 'after the network was restored from a backup: repeat what it has lost, and list unpaid data', 'your home')
+  command(
+    'reconcile',
+    'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
+    'your home: the folder with your keys and data',
+  )
     .option('--accept <code>', 'go back to the older network file with this code; first ask the operator')
     .option('--file <file>', 'go back to this network file from the operator, if your own does not reach the restored network')
     .option('--dismiss', 'stop mentioning this restore in the status')

@@ -15,11 +15,11 @@ interface ReconcileOptions extends HomeOptions {
 }
 
 export const reconciliationLabels: Record<ReconciliationView['state'], string> = {
-  none: 'This home knows of no restore of the network.',
-  checking: 'The network was restored from a backup. Trading waits until this home is compared with it.',
+  none: 'This home has found no sign that the network was restored from a backup.',
+  checking: "The network was restored from a backup. Trading waits until Vouchsafe has compared your records with the network's.",
   'needs-consent': 'The network was restored from a backup. Trading waits until you accept its older network file.',
-  repeating: 'The network was restored from a backup. This home is repeating what the network has lost.',
-  done: 'The network was restored from a backup. This home is reconciled with it.',
+  repeating: 'The network was restored from a backup. Vouchsafe is resending the records that the network has lost.',
+  done: "The network was restored from a backup. Your records match the network's again.",
 };
 
 export async function reconcile(options: ReconcileOptions): Promise<void> {
@@ -53,7 +53,7 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
   if (unpaid.length === 0) return;
   print('', `Received but unpaid: ${unpaid.length}`, ...unpaid.map(unpaidLine));
   printMessage(
-    'While `vouchsafe run` is running, subscriptions and orders pay once for what is offered again. Settle the rest with its owner.',
+    'While `vouchsafe run` is running, your subscriptions and orders pay for this data once, if its owner offers it again. Settle anything else directly with the owner.',
   );
 }
 

@@ -59,7 +59,7 @@ export async function invite(options: InviteOptions): Promise<void> {
   const codes = new Set(written.map(({ networkCode }) => networkCode));
   const [networkCode] = codes;
   addResult('node invite', { networkCode: codes.size === 1 ? networkCode : null });
-  print('', 'Send each file only to its company. It admits the first who uses it.');
+  print('', 'Each invitation works only once, so send each file only to its company.');
   if (codes.size === 1) print(`The newcomer will ask you by phone for the network's code: ${networkCode}`);
   print(`See who has joined, and each file's code: ${command('node invitations', home)}`);
 }
@@ -98,7 +98,7 @@ async function findKeptInvitation({ path, invitee }: Planned, issued: readonly I
 export async function list(options: HomeOptions): Promise<void> {
   const issued = await withOperator(options, (call) => call('ownNetwork.admissions', {}));
   addEntries('node invitations', issued);
-  if (issued.length === 0) print(`No invitation yet: ${command('node invite --for NAME --out FILE', options.home)}`);
+  if (issued.length === 0) print(`No invitation yet. Write one with: ${command('node invite --for NAME --out FILE', options.home)}`);
   for (const view of issued) {
     print(describeInvitation(view));
     if (view.state === 'open') print(`  network's code ${view.networkCode}`);

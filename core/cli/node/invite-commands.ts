@@ -7,7 +7,7 @@ const actions = () => import('./invite-actions.ts');
 
 export function addInviteCommands(node: Command): void {
   const operator = (name: string, description: string) => homeCommand(node, name, description, { home: 'folder of your node or network' });
-  operator('invite', 'write an invitation that admits one company in advance; it works once')
+  operator('invite', 'write an invitation with which one company can join without waiting for approval; it works only once')
     .addOption(new Option('--for <name>', "the company's name").conflicts('list'))
     .option('--list <file>', 'a CSV file with a company in each row, in the column "name"; a column "coins" is optional')
     .requiredOption('--out <path>', 'the file to write, such as acme.vouchsafe-invitation; with --list, a folder')

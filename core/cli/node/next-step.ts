@@ -14,7 +14,7 @@ export function nextStep(membership: NodeStatusView['membership'], address: stri
     ],
     unlisted: isFounded(home)
       ? [
-          'Members still use the old ports. The next step moves them to one, and hands control to your authority for good.',
+          'Members still use the old ports. The next step moves the network to a single port, and permanently passes control from your operator key to your authority.',
           `While the node runs, confirm it with: ${command(`node add ${shellWord(address)} --hand-over`, home)}`,
         ]
       : [`When every company runs its node, one of them passes the others' addresses to: ${command('node add ADDRESS...', home)}`],

@@ -10,22 +10,30 @@ import { addReaderCommands } from './reader-commands.ts';
 export function nodeCommand(): Command {
   const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
   homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
-    .option('--found', "found a network that your company runs alone, or move a sole operator's network to one port")
+    .option('--found', 'create a network that your company runs alone, or move an existing network with one operator to a single port')
     .option('--name <text>', "your company's name")
     .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
-    .option('--port <number>', 'the port that members dial (at first 17800, or 443 with --reverse-proxy)')
-    .option('--validator-port <number>', "the port for other companies' validators (at first 17801)")
+    .option('--port <number>', 'the port to which members connect (initially 17800, or 443 with --reverse-proxy)')
+    .option('--validator-port <number>', "the port for other companies' validators (initially 17801)")
     .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")
     .option(
       '--reverse-proxy <address>',
       'IP address of a reverse proxy with a public certificate; it forwards to 127.0.0.1:17800 or --listen',
     )
-    .option('--certificate <file>', 'a public TLS certificate, in PEM format (default: the address pins its own)')
+    .option(
+      '--certificate <file>',
+      'a public TLS certificate, in PEM format (default: the node creates a certificate, whose fingerprint is part of its address)',
+    )
     .option('--private-key <file>', 'the private key of that certificate')
     .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .option('--no-start', 'only create the node and print its address')
     .addOption(metricsOption())
-    .addOption(new Option('--keys-folder <folder>', "for the systemd units: start no role, and put each role's keys here").hideHelp())
+    .addOption(
+      new Option(
+        '--keys-folder <folder>',
+        "for the systemd units: write the keys of each of the node's services to this folder, and start nothing",
+      ).hideHelp(),
+    )
     .action(async (options) => (await import('./up-action.ts')).up(options));
   addFoundCommand(node);
   homeCommand(node, 'status', "show each company's state, and whether your node can be switched off", {

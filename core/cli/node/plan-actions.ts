@@ -56,9 +56,11 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
   await followPlan(proposed, options);
   if (!options.wait) return;
   if (await isAloneIn(options.home)) {
-    print('The change is in effect. Running members follow by themselves while the former address answers.');
+    print(
+      'The change is in effect. Members who are online switch to the new address automatically, as long as the old address still answers.',
+    );
     return print(
-      'Send the new network.json to all others, who take it with `vouchsafe network use FILE`. Save a new backup.',
+      'Send the new network.json to all other members, who load it with `vouchsafe network use FILE`. Save a new backup.',
       ...firewallLines(await readNode(options.home)),
     );
   }

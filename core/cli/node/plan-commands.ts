@@ -2,12 +2,12 @@
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
-const handOverHelp = "confirm that a sole operator's control passes to the authorities, permanently";
+const handOverHelp = 'confirm that control of the network passes permanently from its only operator to the authorities';
 
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
     homeCommand(node, name, description, { home: "your node's folder" })
-      .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe lose their last chain node')
+      .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe cannot connect until they update')
       .option('--no-wait', 'exit after proposing; the nodes go on by themselves');
 
   planCommand('add', 'propose to add companies, or to accept a restored node')
@@ -33,14 +33,17 @@ export function addPlanCommands(node: Command): void {
     .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 
-  homeCommand(node, 'close-old-ports', "close the ports that a sole operator's network had before it moved to one", {
+  homeCommand(node, 'close-old-ports', 'close the old ports, after a network with one operator has moved to a single port', {
     home: "your node's folder",
   })
-    .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe lose their last chain node')
+    .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe cannot connect until they update')
     .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
   homeCommand(node, 'ceremony', 'propose new proving keys, to which every node contributes', { home: "your node's folder" })
-    .argument('[file]', 'powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too')
+    .argument(
+      '[file]',
+      "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too",
+    )
     .option('--again', 'replace the keys although these companies have held a ceremony')
     .addOption(new Option('--cancel', 'give up the proposed or running ceremony, for all companies').conflicts('again'))
     .option('--no-wait', 'exit after proposing; the nodes go on by themselves')

@@ -11,8 +11,9 @@ export async function closeChain(options: HomeOptions & { readonly lockOutOlderM
   await withOperator(options, async (call) => {
     const { withoutToken } = await call('ownNetwork.chainReaders', {});
     addResult('node close-chain', { withoutToken });
-    if (withoutToken.length === 0) print('Every member has fetched a token from your node.');
-    else print('These members have never fetched a token from your node:');
+    if (withoutToken.length === 0)
+      print('Every member has fetched an access token from your node, so all are ready for a members-only chain.');
+    else print('These members have never fetched an access token from your node, so they may need to update Vouchsafe:');
     for (const { applicationId, name, contact } of withoutToken) print(`  ${applicationId}  ${JSON.stringify(name)}  ${contact}`.trimEnd());
 
     const { isNew } = await call('ownNetwork.closeChain', { locksOutOlderMembers: options.lockOutOlderMembers === true });
@@ -37,7 +38,8 @@ export async function addAuditor(options: HomeOptions & Readonly<Record<'for' | 
 export async function listAuditors(options: HomeOptions): Promise<void> {
   const { auditors } = await withOperator(options, (call) => call('ownNetwork.chainReaders', {}));
   addEntries('node auditor list', auditors);
-  if (auditors.length === 0) print(`No auditor has access: ${command('node auditor add --for NAME --out FILE', options.home)}`);
+  if (auditors.length === 0)
+    print(`No auditor has access. Add one with: ${command('node auditor add --for NAME --out FILE', options.home)}`);
   for (const auditor of auditors) print(describeAuditor(auditor));
 }
 
@@ -45,7 +47,7 @@ export async function removeAuditor(id: string, options: HomeOptions): Promise<v
   const auditorId = hexArgument(id, 8, 'the id of an auditor');
   const { name } = await withOperator(options, (call) => call('ownNetwork.removeAuditor', { auditorId }));
   addResult('node auditor remove', { auditorId, name });
-  print(`${JSON.stringify(name)} gets no further token. The last one ends within ten minutes.`);
+  print(`The access of ${JSON.stringify(name)} ends within ten minutes.`);
 }
 
 function describeAuditor({ auditorId, name, expiresAtMs }: Auditor): string {

@@ -6,11 +6,13 @@ const actions = () => import('./reader-actions.ts');
 const own = { home: "your node's folder" };
 
 export function addReaderCommands(node: Command): void {
-  homeCommand(node, 'close-chain', 'let only members read the chain, for good; first lists the members who are not ready', own)
+  homeCommand(node, 'close-chain', 'permanently restrict reading the chain to members; first lists the members who may need to update', own)
     .option('--lock-out-older-members', 'confirm that the listed members cannot trade until they update')
     .action(async (options) => (await actions()).closeChain(options));
 
-  const auditor = node.command('auditor').description('let somebody who is no member read the chain at your node');
+  const auditor = node
+    .command('auditor')
+    .description('let somebody who is not a member, such as an auditor, read the chain through your node');
   homeCommand(auditor, 'add', 'write an access file for `vouchsafe verify`', own)
     .requiredOption('--for <name>', "the auditor's name")
     .requiredOption('--out <file>', 'the file to write, such as audit.vouchsafe-access')

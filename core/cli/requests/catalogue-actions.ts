@@ -67,8 +67,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
   const entries = found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) }));
   addEntries('catalogue list', entries);
   const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
-  if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
-  else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
+  if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry matches these filters.${hint}`);
+  else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry contains these words.');
   for (const listed of found) {
     print(`${listed.priced?.listingId ?? listed.datasetId}  by ${listed.owner}`, names.recordedBy(listed.owner));
     printListing(listed, options.home);

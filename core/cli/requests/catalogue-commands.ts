@@ -17,7 +17,7 @@ export function catalogueCommands(): Command[] {
     .option('--max-price <coins>', 'only entries with a price of at most this')
     .addOption(new Option('--kind <kind>', 'only datasets, or only feeds').choices(['dataset', 'feed']))
     .action(async (words, options) => (await actions()).list(words, options));
-  homeCommand(catalogue, 'show', 'show a listing, the entry of your dataset, or the entry that it would get')
+  homeCommand(catalogue, 'show', 'show a listing, or how one of your datasets appears or would appear in the catalogue')
     .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
     .action(async (datasetId, options) => (await actions()).show(datasetId, options));
   homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
@@ -29,8 +29,8 @@ export function catalogueCommands(): Command[] {
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
-    .option('--price <coins>', 'sell it at this price, without further clicks; 0 is free')
-    .option('--description <text>', 'what the data is')
+    .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
+    .option('--description <text>', 'a description of the data')
     .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
     .option('--conditions <file>', 'the conditions that you promise, as the JSON of a request (default: round numbers from the data)')
     .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
@@ -48,8 +48,8 @@ export function catalogueCommands(): Command[] {
     .argument('<buyer>', 'address of the buyer, from `listing show`')
     .option('--refuse', 'make no more offers to this buyer')
     .action(async (id, buyer, options) => (await actions()).approve(id, buyer, options));
-  homeCommand(listing, 'deposits', 'show or limit the deposits that offers for your listings and feeds hold')
-    .option('--limit <coins>', 'the most that these deposits may hold together (at first 100)')
+  homeCommand(listing, 'deposits', 'show or limit the coins that are locked as deposits for the offers of your listings and feeds')
+    .option('--limit <coins>', 'the maximum for all deposits together (initially 100)')
     .action(async (options) => (await actions()).deposits(options));
   alsoUnder(listing, catalogue, ['show']);
   alsoUnder(catalogue, listing, ['add', 'remove', 'approve', 'deposits']);

@@ -50,7 +50,7 @@ function requirementCommand(): Command {
   onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
   onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
   onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));
-  withConditions(homeCommand(requirement, 'check', 'check that data can meet conditions; nothing is published'))
+  withConditions(homeCommand(requirement, 'check', "check that a request's conditions do not contradict each other; nothing is published"))
     .option('--sample <files...>', 'also check that each of these files meets the conditions')
     .action(async (options) => (await own()).check(options));
   withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(async (options) =>
@@ -58,7 +58,7 @@ function requirementCommand(): Command {
   );
   homeCommand(requirement, 'past', 'list the latest requests of all buyers, also ended ones, with their paid sales')
     .argument('[words...]', 'show only requests that contain all of these words')
-    .option('--limit <number>', 'the most requests to list', '50')
+    .option('--limit <number>', 'list at most this many requests', '50')
     .action(async (words, options) => (await open()).past(words, options));
   onRequest('matches', 'show how well each of your datasets fits a request').action(async (id, options) =>
     (await open()).matches(id, options),

@@ -124,7 +124,7 @@ export async function past(words: readonly string[], options: HomeOptions & { re
   addEntries('request past', items);
   for (const { requestId, price, paid, words: requirement } of items)
     print(`${requestId}  ${describePrice(price)}, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
-  if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request has these words.');
+  if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request contains these words.');
   if (total > limit) print(`These are the latest ${limit} of ${total} requests. To see more, raise --limit.`);
 }
 

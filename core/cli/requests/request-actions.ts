@@ -28,7 +28,7 @@ import {
 } from './requirement-options.ts';
 
 export const marketClosedNotice =
-  'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
+  'This request gets no more offers, because it was published before the network changed to several authorities. Publish a new request.';
 
 export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {

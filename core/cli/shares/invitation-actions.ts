@@ -31,7 +31,8 @@ interface AcceptOptions extends HomeOptions, DestinationOptions, Partial<Record<
 export async function accept(file: string, options: AcceptOptions): Promise<void> {
   const { price, budget, terms, pseudonym, delegate, home } = options;
   const forMs = 1000 * wholeNumber(options.wait, '--wait', 0, 86_400);
-  if (delegate === undefined && options.out !== undefined) throw argumentInvalid('--out goes with --delegate; the data goes --into a path');
+  if (delegate === undefined && options.out !== undefined)
+    throw argumentInvalid('--out needs --delegate; to choose where the data is saved, use --into');
   const invitation = await textFile(file, verbatim('the invitation'));
   const invited = readInvitation(invitation);
   const pseudonymIndex = pseudonym === undefined ? undefined : wholeNumber(pseudonym, '--pseudonym');
@@ -73,7 +74,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
 
 function waitingMessage({ code, isConfirmed, delivery }: InvitationView): string | null {
   if (code !== null && !isConfirmed && delivery?.cause !== 'other-partner')
-    return `Waiting for the owner. Tell it your code by phone: ${code}`;
+    return `Waiting for the owner to confirm you. Call the owner, and read out this code: ${code}`;
   return delivery && english(delivery.why);
 }
 

@@ -46,7 +46,7 @@ export async function parseExtras(options: ExtrasOptions) {
 async function readAdmission(path: string): Promise<InvitationExtras> {
   const { admission, invitee } = readJoiningFile(await textFile(path, verbatim('the file for --admission')));
   if (admission === undefined)
-    throw argumentInvalid(`the file ${path} holds no admission; the operator makes one with: vouchsafe node invite`);
+    throw argumentInvalid(`the file ${path} is not an invitation to join the network; the operator makes one with: vouchsafe node invite`);
   if (admission.expiresAtMs <= Date.now()) throw argumentInvalid(`the invitation ${path} has expired; ask the operator for a new one`);
   return { admission, invitee };
 }
@@ -81,5 +81,6 @@ function report({ from, admission }: InvitationExtras): void {
   const admissionId = admission === undefined ? null : admissionIdOf(admissionKeyOf(admission));
   addResult('share save', { sender: from ?? null, admissionId });
   if (from !== undefined) print(`The invitation names you as ${JSON.stringify(from)}. --sender gives another name, or "" for none.`);
-  if (admissionId !== null) print(`It also admits the first newcomer who uses it. The operator's list has it as ${admissionId}.`);
+  if (admissionId !== null)
+    print(`A partner who is new to the network can also join with this file, once. The operator sees that invitation as ${admissionId}.`);
 }

@@ -38,7 +38,7 @@ interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'unt
 export async function invitationPath(out: string | undefined): Promise<string> {
   if (!out) throw argumentInvalid('name the invitation to write, such as --out maker.vouchsafe-share');
   if (existsSync(out) && invitationIn(await textFile(out, verbatim('the file for --out'))) === null)
-    throw argumentInvalid(`the file ${out} exists, and is no invitation; choose another name for --out`);
+    throw argumentInvalid(`the file ${out} exists, and is not an invitation; choose another name for --out`);
   return resolve(out);
 }
 
@@ -106,7 +106,7 @@ async function findSharedData(call: Call, data: string, options: AddOptions): Pr
   const source = (await call('source.list', {})).find(({ name }) => [name, `source:${name}`].includes(data))?.name;
   // A source's feed for partners has the source's name, and the command that made it must stay repeatable.
   if (feed !== undefined && !(feed.partnersOnly && feed.source === source))
-    throw argumentInvalid(`a feed has its columns, period and rows; to choose others, share source:${feed.source}`);
+    throw argumentInvalid(`the columns, period and rows of a feed are fixed; to choose others, share source:${feed.source}`);
   if (source !== undefined) return { source, series: columns && (await parseColumns(call, source, columns, {})), zone: null };
   const digits = typedHexDigits(data);
   if (digits === null) throw argumentInvalid(`"${data}" is neither the id of a dataset, nor the name of a feed or source`);
@@ -124,8 +124,9 @@ function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
   const mail = [saved.mail.subject, ...saved.mail.body].map(english);
   addResult('share save', { ...saved, side: 'owner', mail });
   print(`Send ${path} to your partner, for example with this mail:`, ...indented(mail));
-  print(`A newcomer will ask you for the network's code: ${networkCode}`, '');
+  print(`If your partner is new to the network, they will call you to ask for the network's code: ${networkCode}`, '');
   printShare(saved, home);
+  print(`To stop sharing at any time, run: ${command(`share end ${saved.shareId}`, home)}`);
 }
 
 export async function save(typed: string, options: ExtrasOptions & { readonly out: string }): Promise<void> {
@@ -169,5 +170,5 @@ export async function end(typed: string, options: HomeOptions): Promise<void> {
   const share = await withMember(options, (call) => call('share.end', { shareId: nameArgument(typed) }));
   addResult('share end', { ...share, side: 'owner' });
   printShare(share, options.home);
-  print('Delivered data stays delivered: you cannot take it back. Your partner hears of the end when it is next online.');
+  print('You cannot take back data that was already delivered. Your partner sees that the share has ended the next time they are online.');
 }

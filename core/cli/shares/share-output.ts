@@ -27,7 +27,7 @@ export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs, 
 
 /** Both sides read this before a sealed share begins. */
 export function limitLines({ sealed }: { readonly sealed?: boolean }): string[] {
-  return sealed ? ['Limits of the seal:', ...indented(limitsOfSealing.map(english))] : [];
+  return sealed ? ['What sealing does not protect against:', ...indented(limitsOfSealing.map(english))] : [];
 }
 
 const describeParty = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
@@ -50,9 +50,11 @@ export function printShare(view: ShareView, home: string): void {
   const next: Record<ShareView['state'], string[]> = {
     invited: [`When your partner tells you its code, run: ${confirm('--code CODE')}`],
     asking: [`Ask your partner for its code by phone, and run: ${confirm('--code CODE')}`],
-    active: view.delivery?.cause === 'delivered' ? [] : [`Offers are made only while this runs: ${command('run', home)}`],
-    restored: [`This home was restored, so the share delivers nothing. If it should go on, run: ${confirm('--again')}`],
-    ending: [`Your partner may still get open offers (${view.openOffers}). To finish, run: ${command(`share end ${shareId}`, home)}`],
+    active: view.delivery?.cause === 'delivered' ? [] : [`Data is sent only while this runs: ${command('run', home)}`],
+    restored: [`This home was restored from a backup, so the share sends no data. To resume sending, run: ${confirm('--again')}`],
+    ending: [
+      `Your partner can still fetch the deliveries that were already offered (${view.openOffers}). To withdraw them, run: ${command(`share end ${shareId}`, home)}`,
+    ],
     ended: [],
   };
   const lines = [
@@ -60,13 +62,13 @@ export function printShare(view: ShareView, home: string): void {
     ...(partner === null ? [] : [`Partner: ${describeParty(partner)}`]),
     ...attempts.map(
       (attempt) =>
-        `Not confirmed, asked ${attempt.canBeConfirmed ? 'with' : 'without'} the invitation on ${describeTime(attempt.atMs)}: ${describeParty(attempt)}`,
+        `An unconfirmed member asked for the data ${attempt.canBeConfirmed ? 'with' : 'without'} the invitation on ${describeTime(attempt.atMs)}: ${describeParty(attempt)}`,
     ),
     `Delivered: ${describeDelivered(view)}`,
     ...view.stretches.map(({ fromMs, untilMs }) => `  ${describeTime(fromMs)} to ${describeTime(untilMs)}`),
     ...troubleLines(view),
     ...(view.isVouched && state === 'active'
-      ? [`To rely on nobody, ask your partner for its code, and run: ${confirm('--code CODE')}`]
+      ? [`To check your partner's identity yourself, ask for their code by phone, and run: ${confirm('--code CODE')}`]
       : []),
     ...next[state],
   ];
@@ -87,7 +89,9 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
   const lines = [
     ...dataLines(view),
     ...(code === null || state === 'ended' || (view.isConfirmed && !view.sealed) || isTaken ? [] : [`Your code: ${code}`]),
-    ...(view.isVouched ? ['To rely on nobody, tell the owner your code by phone.'] : []),
+    ...(view.isVouched
+      ? ['Tell the owner your code by phone. The owner can then check your identity without relying on the authorities.']
+      : []),
     `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),
@@ -101,14 +105,14 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: 
   const whileRunning = `Deliveries arrive only while this runs: ${command('run', home)}`;
   const phone = isConfirmed
     ? []
-    : ['Tell the owner your code by phone, unless you have done so. It delivers only to the partner whom it confirms.'];
+    : ['Tell the owner your code by phone, unless you have done so. No data is sent until the owner has confirmed you.'];
   const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : goOn;
   const forFeed = isConfirmed ? whileRunning : `Then leave this running: ${command('run', home)}`;
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;
   const steps: Record<InvitationView['state'], string[]> = {
     joining: ['The operator must approve your application first.', goOn],
     'needs-role': [`You need the buyer's role. Ask for it with: ${command('identity add-role buyer', home)}`, goOn],
-    'needs-delegate': ['Repeat share accept with --delegate and --out.'],
+    'needs-delegate': ['This invitation must be accepted by a delegate of yours. Repeat share accept with --delegate and --out.'],
     'needs-consent': [
       ...(terms === null ? [] : [describeTerms(terms.hash as Hex, home)]),
       `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
@@ -117,7 +121,7 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: 
     receiving: [whileRunning],
     delivered: [],
     ended: [`The owner has ended this share. ${delivered > 0 ? 'You keep what was delivered.' : 'Nothing was delivered to you.'}`],
-    stopped: [`To ask again, repeat ${step}.`],
+    stopped: [`To ask for the data again, repeat ${step}.`],
   };
   return steps[state];
 }

@@ -23,8 +23,8 @@ export async function answer(name: string, answer: 'keep' | 'split' | 'replace',
   );
   const outcome = {
     keep: 'The source goes on as before, without this warning.',
-    split: 'The source now reads the new way. If that makes new series, add them to your feeds.',
-    replace: "The file's values replace the earlier ones. Periods that were sold stay as they are.",
+    split: 'The source now applies your answer to its readings. If this creates new series, add them to your feeds.',
+    replace: "The file's values replace the earlier ones. Periods that were already sent stay as they are.",
   };
   report(source, outcome[answer], options);
 }

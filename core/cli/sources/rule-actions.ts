@@ -63,7 +63,8 @@ export async function rule(name: string, options: RuleOptions): Promise<void> {
     if (saved) print(`The rule was saved, and applies to further readings: ${ruleText(rule)}`);
     else if (hasChanges) print('Nothing was saved. If this is right, repeat the command without --dry-run.');
     else if (kind === 'opcua') print('To choose the time, add --time-field with source, server or arrival.');
-    else if (kind === 'influx') print('Add --good with the good codes. If the field is no mark of quality, add --quality-field none.');
+    else if (kind === 'influx')
+      print('Add --good with the good codes. If the field does not describe the quality, add --quality-field none.');
     else
       print(
         'To name a field, add --time-field, --sensor-field, or --quality-field and --good. Try it with --dry-run.',
@@ -118,7 +119,7 @@ function printPreview({ fields, messages }: PreviewView): void {
     for (const { series, value, unit, atMs } of readings)
       print(`  ${shellWord(series)}  ${value}${unit === null ? '' : ` ${unit}`}  at ${iso(atMs)}`);
     for (const { series, why } of setAside) print(`  ${series === null ? '' : `${shellWord(series)}  `}set aside: ${english(why)}`);
-    for (const { series, why } of inDoubt) print(`  ${shellWord(series)}  stored in doubt: ${english(why)}`);
+    for (const { series, why } of inDoubt) print(`  ${shellWord(series)}  stored, but possibly wrong: ${english(why)}`);
   }
   if (fields.length > 0) print('', `Fields: ${fields.map(shellWord).join(' ')}`);
 }

@@ -35,7 +35,10 @@ function withChoice(command: Command): Command {
   return command
     .option('--pick <ids...>', 'take only these values, with ids from `source browse`; an OPC UA server needs at least one')
     .option('--history-from <time>', "also read an OPC UA server's history from this time on")
-    .option('--rebirth', 'let the source ask Sparkplug nodes for a rebirth; it publishes nothing else')
+    .option(
+      '--rebirth',
+      'let the source ask Sparkplug nodes to describe their values again (a "rebirth"); the source publishes nothing else',
+    )
     .option('--no-test', 'store the settings without connecting to the machine first');
 }
 
@@ -68,8 +71,13 @@ export function sourceCommand(): Command {
 }
 
 function addRuleCommand(source: Command): void {
-  const lists = "read long lists as samples that begin at the message's time or end there, as a series for each position, or not at all";
-  homeCommand(source, 'rule', 'name the fields for time, sensor and quality, and show the result on live messages')
+  const lists =
+    "how to read long lists in a message: as samples that begin or end at the message's time, as one series for each position, or not at all";
+  homeCommand(
+    source,
+    'rule',
+    'choose which fields of a message hold the time, the sensor and the quality, and try the choice on live messages',
+  )
     .argument('<name>', 'name of the source')
     .requiredOption('--for <topic>', 'a topic, a filter with + or #, a series, an OPC UA variable, or a measurement of a listener')
     .option('--time-field <name>', 'the field with the time, or `arrival` or `auto`; for OPC UA also `source` or `server`')
@@ -77,7 +85,7 @@ function addRuleCommand(source: Command): void {
     .option('--quality-field <name>', 'the field with the quality, or `none` or `auto`')
     .option('--good <codes...>', 'the codes of good quality, or `auto`; any other code leaves a gap')
     .addOption(new Option('--lists <how>', lists).choices([...listChoices, 'auto']))
-    .option('--sample-rate <hz>', 'the samples in a second, as a number, a field or `auto`')
+    .option('--sample-rate <hz>', 'the sample rate in Hz: a number, the name of a field, or `auto`')
     .option('--dry-run', 'show the result, and save nothing')
     .option('--wait <seconds>', 'wait at most this long for a message', '60')
     .option('--no-test', 'save the rule without waiting for a message; at a broker, --for must be a topic or filter')
@@ -87,23 +95,27 @@ function addRuleCommand(source: Command): void {
 
 function addRepairCommands(source: Command): void {
   const answers =
-    'keep: go on as now, without the warning; split: give each sensor or file its own series; replace: the file is a correction';
+    'keep: change nothing, and dismiss the warning; split: give each sensor or file its own series; replace: the file is a correction';
   homeCommand(source, 'answer', 'answer the questions that `source show` lists')
     .argument('<name>', 'name of the source')
     .addArgument(new Argument('<answer>', answers).choices(['keep', 'split', 'replace']))
     .option('--series <name>', 'answer only for this series or file (default: all)')
     .option('--problem <code>', 'answer only this kind of question (default: all)')
     .action(async (name, answer, options) => (await repairActions()).answer(name, answer, options));
-  homeCommand(source, 'reset', 'begin a series again, with the type and unit of its next reading')
+  homeCommand(source, 'reset', 'discard the readings of a series, and restart it with the type and unit of its next reading')
     .argument('<name>', 'name of the source')
-    .requiredOption('--series <name>', 'the series; no feed may sell it')
+    .requiredOption('--series <name>', 'the series; it must not be part of a feed')
     .requiredOption('--discard-readings', 'confirm that its earlier readings are lost; `source import` saves them as a dataset')
     .action(async (name, options) => (await repairActions()).reset(name, options));
-  homeCommand(source, 'continue', 'continue a series whose sensor has moved to another topic or variable; its feeds go on')
+  homeCommand(
+    source,
+    'continue',
+    'take the readings of a series from another topic or variable, because its sensor has moved; its feeds keep running',
+  )
     .argument('<name>', 'name of the source')
     .requiredOption('--series <name>', 'the series that keeps its name')
     .option('--from <series>', 'the series that has the readings now; pick a new OPC UA variable first, with `source change`')
-    .option('--undo', 'take the readings from the original place again')
+    .option('--undo', 'undo this, and read the series from its original topic or variable again')
     .action(async (name, options) => (await repairActions()).continueSeries(name, options));
 }
 

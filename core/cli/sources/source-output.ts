@@ -66,7 +66,7 @@ export function printProblems(source: SourceView, problems: readonly ProblemView
       const { series, count, isStored, lastMs, example, step, isOpen, action } = problem;
       const name = series === null ? '' : `${shellWord(series)}  `;
       print(
-        `  ${name}${count} ${isStored ? 'stored in doubt' : holdsFileBack(problem.code) ? 'waiting' : 'set aside'}, last at ${iso(lastMs)}`,
+        `  ${name}${count} ${isStored ? 'stored, but possibly wrong' : holdsFileBack(problem.code) ? 'waiting' : 'set aside'}, last at ${iso(lastMs)}`,
       );
       if (example !== null) print(`    Example: ${example}`);
       if (step !== null && (isOpen || action === null)) print(`    ${english(step)}`);

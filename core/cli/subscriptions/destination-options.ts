@@ -6,7 +6,10 @@ export function destinationOptions(command: Command): Command {
   command
     .option('--compact', 'merge the small files of the Delta table; a script that lists the folder can then get rows twice')
     .option('--no-compact', 'keep one file for each further period (the default for a new table, except in a fleet)')
-    .option('--keep-days <days>', "delete the home's copy of periods in the table after this many days; they can then not be repaired")
+    .option(
+      '--keep-days <days>',
+      "delete this home's copy of periods that are in the table after this many days; Vouchsafe then cannot repair that part of the table",
+    )
     .option('--no-keep-days', "keep the home's copy of every period (the default)")
     .option('--endpoint <url>', 'for s3://bucket/path: address of the service');
   return bucketOptions(command);

@@ -14,7 +14,7 @@ type FoundOptions = HomeOptions & { readonly link?: string };
 export function found(options: FoundOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('subscription.found', { listing: options.link });
-    if (views.length === 0) print('The chain has no unfinished subscription of yours that this home lacks.');
+    if (views.length === 0) print('No unfinished subscription of yours is missing from this home.');
     for (const view of views) {
       const cost = view.price === '0' ? 'free' : `${roundedCoins(view.spent)} of ${roundedCoins(view.budget)} coins`;
       print(`${view.subscriptionId}  ${cost}  ${view.title ?? view.listingId}`, ...steps(view, options).map((line) => `  ${line}`));

@@ -45,12 +45,12 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',
-        consequence: purchase?.sealed ? 'The data is not used. It is sealed, so no judge checks it.' : aboutPrice,
+        consequence: purchase?.sealed ? "The data is not used. Because it is sealed, the network's operators cannot check it." : aboutPrice,
         remedy: `See the purchase with: ${command('purchase list', home)}`,
       });
     if (state === 'waiting' || state === 'buying')
       warn(
-        `The order stays open. Repeat this command to go on, or let this do it: ${command('run', home)}`,
+        `The order stays open. Repeat this command later, or keep this running to finish it automatically: ${command('run', home)}`,
         `To cancel the order: ${command(`catalogue cancel ${requestId}`, home)}`,
       );
   });

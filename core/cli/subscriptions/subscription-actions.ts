@@ -15,7 +15,7 @@ import { describeHealth } from '../health-text.ts';
 import { describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { partyNames } from '../party-names.ts';
-import { describeSum } from '../price-text.ts';
+import { periodState, sumField } from '../price-text.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -88,9 +88,9 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
   return withMember(options, async (call) => {
     const view = await call('subscription.get', { subscriptionId, refresh: true });
     const periods = await report(call, view, { atMs, withColumns: true });
-    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} delivered, for ${describeSum(cost)}`);
+    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} delivered${sumField('cost', cost)}`);
     for (const period of periods.slice(-view.recent.length)) print(periodLine(period));
-    if (atMs !== undefined && periods.length === 0) print('No ended period of this subscription holds that time.');
+    if (atMs !== undefined && periods.length === 0) print('This subscription has no finished period that contains that time.');
     const latest = periods.findLast(({ columns }) => columns !== undefined);
     if (latest?.columns)
       print(`The delivery for ${iso(latest.startMs)}:`, ...coverageLines(latest.columns), ...latest.rounding.map(english));
@@ -140,7 +140,7 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
 }
 
 function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason, finding }: DeliveryView): string {
-  const words = [iso(startMs), inTable === false ? 'paid, not in the table' : state];
+  const words = [iso(startMs), inTable === false ? 'delivered, not in the table' : periodState(state)];
   if (rows !== null) words.push(`${rows} rows`);
   if (coverage !== null) words.push(`${coverage} % coverage`);
   if (longestGapMs !== null) words.push(`longest gap ${longestGapMs / 1000} s`);
@@ -179,8 +179,8 @@ async function report(
     rows: describeRows(view.cadence),
     'working hours': describeHours(view.cadence),
     deadline: describeDeadline(view.recordWithinSeconds),
-    spent: describeCost(view),
-    'paid periods': paid,
+    ...((price !== '0' || view.spent !== '0') && { spent: describeCost(view) }),
+    'delivered periods': paid,
     from: describeTime(fromMs),
     until: describeTime(untilMs),
     ...(view.fleet !== null && { fleet: view.fleet.name, machine: view.fleet.machine }),
@@ -189,7 +189,7 @@ async function report(
     ...(view.bucket?.awsProfile !== undefined && { 'AWS profile': view.bucket.awsProfile }),
     ...(view.compact && { compact: 'yes' }),
     ...(view.keepDays !== null && { 'days kept in the home': view.keepDays }),
-    ...(view.notInTable > 0 && { 'paid, not in the table': view.notInTable }),
+    ...(view.notInTable > 0 && { 'delivered, not in the table': view.notInTable }),
   });
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
   if (view.keepDays !== null) warn(keepDaysWarning);

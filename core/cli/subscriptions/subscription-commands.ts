@@ -17,7 +17,7 @@ const accepting = (command: Command) => acceptingOptions(command.argument('<list
 export function acceptingOptions(command: Command): Command {
   return command
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the listing has any')
-    .option('--price <coins>', 'the price that you have seen; nothing is bought if the listing has another')
+    .option('--price <coins>', 'the price that you expect; nothing is bought if the listing has a different price')
     .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name')
     .option('--pseudonym <index>', 'index of the pseudonym that buys', '0');
 }
@@ -35,43 +35,43 @@ export function subscriptionCommand(): Command {
   const about = (name: string, description: string) =>
     homeCommand(subscription, name, description).argument('<id>', 'id of the subscription, or its beginning');
   const add = accepting(homeCommand(subscription, 'add', 'subscribe to a feed; `vouchsafe run` then buys, checks and pays each period'))
-    .option('--budget <coins>', 'the most that all periods together may cost; a free feed needs none')
+    .option('--budget <coins>', 'the maximum cost of all periods together; a free feed needs none')
     .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
-    .option('--from <time>', 'begin with the period that holds this time (default: the current period)')
+    .option('--from <time>', 'begin with the period that contains this time (default: the current period)')
     .option('--record-within <length>', 'subscribe only if the feed promises to record each period this soon after its end, such as 2h')
     .option('--pay-again', 'also buy the periods that another delegate of yours has bought')
     .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));
   homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
   about('show', 'show the cost and the periods of a subscription, and a new version of its feed')
-    .option('--period <time>', 'show only the period that holds this time, with the coverage and gaps of each column')
+    .option('--period <time>', 'show only the period that contains this time, with the coverage and gaps of each column')
     .action(async (id, options) => (await actions()).show(id, options));
   const change = about('change', 'change the budget, the end or the folder of a subscription')
-    .option('--budget <coins>', 'the most that all periods together may cost, those that are paid included')
+    .option('--budget <coins>', 'the maximum cost of all periods together, including those that you have already paid for')
     .option('--until <time>', 'buy the periods that have ended by this date or time')
-    .option('--into <folder>', 'write all deliveries there that are missing, and all later ones')
+    .option('--into <folder>', 'write the deliveries to this table from now on, including earlier ones that it lacks')
     .action(async (id, options) => (await actions()).change(id, options));
-  about('accept', 'go on under the new version of the feed that `show` describes; what was spent still counts')
+  about('accept', 'accept the new version of the feed that `subscription show` describes; earlier spending still counts towards any budget')
     .argument('<version>', 'number of the new version')
     .option('--price <coins>', 'agree to this price for each period; needed if the price changes')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the terms change')
-    .option('--budget <coins>', 'the most that all periods together may cost; needed if the feed was free')
+    .option('--budget <coins>', 'the maximum cost of all periods together; needed if the feed was free')
     .action(async (id, version, options) => (await actions()).accept(id, version, options));
-  exportOptions(about('export', 'write paid deliveries to one file; the table of the subscription stays as it is')).action(
+  exportOptions(about('export', 'write the received data to one file; the table of the subscription stays as it is')).action(
     async (id, file, options) => (await actions()).exportStretch(id, file, options),
   );
   homeCommand(subscription, 'found', 'after a restore, list your unfinished subscriptions on the chain, and how to continue them')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .action(async (options) => (await import('./found-actions.ts')).found(options));
-  const continueFound = about('continue', 'run a found subscription in this home, with its price, budget and end')
+  const continueFound = about('continue', 'continue a subscription that `subscription found` lists, with the same price, budget and end')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .option(...into)
     .action(async (id, options) => (await actions()).continueFound(id, options));
   for (const command of [add, change, continueFound]) destinationOptions(command);
-  about('resume', 'go on buying after a delivery has failed its check').action(async (id, options) =>
+  about('resume', 'resume a subscription that was paused because a delivery failed its check').action(async (id, options) =>
     (await actions()).act('resume', id, options),
   );
-  about('stop', 'stop a subscription for good; deliveries that are bought still finish').action(async (id, options) =>
+  about('stop', 'stop a subscription permanently; deliveries that are bought still finish').action(async (id, options) =>
     (await actions()).act('stop', id, options),
   );
   return subscription;

@@ -74,9 +74,10 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     printTrial(slots);
     addResult('offer check', { holds, trial: trialFields(slots) });
     if (!holds) setExitCode(1);
-    if (holds) print('The data meets the requirement.');
-    else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
-    else print('The data does not meet the requirement, so no proof can be made.');
+    if (holds) print('The data meets the request.');
+    else if (slots.some(({ doubt }) => doubt !== null))
+      print('The data cannot be offered yet, because it is unclear whether its units match the request.');
+    else print('The data does not meet the request, so no proof can be made.');
     if (holds && options.preview !== undefined) await showPlanned(call, asked, options.preview);
     await (holds ? printBeforeFirstTrade(call) : hintAtPart(call, asked, slots));
   });
@@ -92,7 +93,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
     addResult('offer make', { holds, trial: trialFields(slots, acceptUnits) });
     if (!holds) {
       printTrial(slots, acceptUnits);
-      print('The data does not meet the requirement; nothing was offered.');
+      print('The data does not meet the request; nothing was offered.');
       setExitCode(1);
       return hintAtPart(call, asked, slots);
     }

@@ -35,7 +35,7 @@ export async function hintAtPart(call: Call, offered: Offered, slots: readonly T
   if (offered.part !== undefined || !failsByTime) return;
   try {
     if ((await call('offer.dryRun', { ...offered, part: {} })).holds)
-      warn('The rows within the requested time range meet the requirement. To offer that part, use: offer make --only-asked');
+      warn('The rows within the requested time range meet the request. To offer that part, use: offer make --only-asked');
   } catch (error) {
     if (!isNoPart(error)) throw error;
   }

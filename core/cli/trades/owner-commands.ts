@@ -16,7 +16,7 @@ export function ownerCommands(): Command[] {
 
 function offerCommand(): Command {
   const offer = new Command('offer').description('check your data against a request, and offer it');
-  homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing leaves this home')
+  homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing is sent')
     .argument('<request>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
@@ -28,8 +28,8 @@ function offerCommand(): Command {
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
-    .option('--accept-overlap', 'offer although it is unknown whether an exclusive trade has the same readings')
-    .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
+    .option('--accept-overlap', 'make the offer even if Vouchsafe cannot rule out that it overlaps with data in an exclusive trade')
+    .option('--accept-units', 'make the offer even if Vouchsafe is unsure that your units match those of the request')
     .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
     .addOption(ignoredOption('--short-windows'))

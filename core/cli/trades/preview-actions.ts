@@ -22,8 +22,11 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
     if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
     addResult('offer preview', { offerId, preview, isChecked, judges });
     print(...previewLines(preview), '');
-    if (isChecked) print('Checked: if the delivered data gives another preview, the buyer gets the price and the deposit.');
-    else print('NOT CHECKED: too few judges are known to compare the delivered data with this preview. A false one may be paid for.');
+    if (isChecked) print('Checked: if the delivered data does not match this preview, the buyer gets the price and the deposit.');
+    else
+      print(
+        "NOT CHECKED: too few of the network's judges are known to support previews. The buyer may have to pay even if the data does not match this preview.",
+      );
     print(...updateLines({ storageNodes: [], judges: judges.outdated }));
     if (judges.silent.length > 0) print(`These judges did not answer: ${judges.silent.join(', ')}`);
     print('A preview cannot show that readings are genuine.');
@@ -40,7 +43,7 @@ export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>
   const { earlier, leftOut } = together;
   print(
     '',
-    'Previews add up. You have sent others that may show the same readings:',
+    'Several previews together reveal more than one alone. You have sent others that may show the same readings:',
     ...earlier.map((each) => `  ${each.name} (${each.level})`),
   );
   if (leftOut > 0) print(`  and ${leftOut} more, which are not included below`);

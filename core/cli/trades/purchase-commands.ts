@@ -42,7 +42,7 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'origin', 'show the owner, request, price, terms of use and rounding of received data')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));
-  homeCommand(purchase, 'delete', 'delete received data from this home for good; files that you saved stay')
+  homeCommand(purchase, 'delete', 'delete received data from this home permanently; files that you saved stay')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).deleteData(offerId, options));
   homeCommand(purchase, 'spending', 'show what you paid in each month, or list the paid purchases of one period')

@@ -55,14 +55,15 @@ export function describeNextStep(
   home: string,
 ): string {
   const run = (words: string) => command(`${words} ${offerId}`, home);
-  if (sale === undefined) return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : "The owner's turn."}`;
+  if (sale === undefined)
+    return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : 'Waiting for the owner.'}`;
   const { state, hasTimedOut, isEarlierMarket } = sale;
   if (hasTimedOut) return `The offer has timed out. Settle it with: ${run(side === 'owner' ? 'offer continue' : 'purchase receive')}`;
   if (state === 'open' || state === 'sold') {
     const by = `, until ${formatSeconds(sale.atSeconds)}`;
     if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
     if (state === 'open')
-      return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
+      return `Verified by the contract. Waiting for the buyer${by}. You may be offline. To take it back: ${run('offer revoke')}`;
     if (sealed) return `${unjudged} ${side === 'buyer' ? `Your turn${by}: ${run('purchase confirm')}` : 'You may be offline.'}`;
     if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
     return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
@@ -174,5 +175,5 @@ export function describeUnknownStep(error: AppError): string {
 }
 
 export function reportFaultyProxy(index: number): void {
-  printMessage(`Proxy ${index} sent invalid data, which was not used. Tell the network's operator.`);
+  printMessage(`Storage node ${index} sent invalid data, which was not used. Tell the network's operator.`);
 }

@@ -21,7 +21,8 @@ export function checkClause(trust: TradeTrustView, isEarlierMarket = false): str
   return judgesClause(trust, isEarlierMarket) ?? 'the operator of this network checks the data and decides';
 }
 
-export const unjudged = 'The data is sealed, so no judge checks it. If the buyer does nothing, the trade ends by itself.';
+export const unjudged =
+  "The data is sealed, so the network's operators cannot check it. If the buyer does nothing, the trade ends by itself.";
 
 /**
  * Returns lines that describe the judges and the proving keys.
@@ -37,7 +38,11 @@ export function trustLines(trust: TradeTrustView): string[] {
       ? 'The operator can read all traded data, except sealed shares.'
       : `If any ${needed} of these companies worked together, they could read all traded data, except sealed shares.`,
   ];
-  if (contributors.length === 0) return [...judges, 'The network uses development keys. The party that made them could forge proofs.'];
+  if (contributors.length === 0)
+    return [
+      ...judges,
+      "The network uses development keys. The party that made them could forge proofs that data meets a buyer's conditions. This matters if you pay for data. It does not affect the encryption.",
+    ];
   return [
     ...judges,
     'The network file lists these contributors to the proving keys. The contributors chose their own names.',

@@ -340,7 +340,7 @@ export function intervalInvalid(line: number): AppError {
 
 export function noDataFiles(container: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
-    what: say`${container} holds no file that is named like a table.`,
+    what: say`${container} holds no file with a known extension for tables, such as .csv or .xlsx.`,
     consequence: nothing,
     remedy: 'Choose the files themselves. Unpack an archive first.',
   });
@@ -395,5 +395,7 @@ export function noDateInName(): AppError {
 }
 
 export function noBurst(number: number, bursts: number): AppError {
-  return unfit(say`The file has no burst ${number}. Number of bursts that need an import of their own: ${bursts}.`);
+  return unfit(
+    say`The file has no burst (run of fast samples) with the number ${number}. Number of bursts that you can import separately: ${bursts}.`,
+  );
 }

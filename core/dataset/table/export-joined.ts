@@ -155,7 +155,7 @@ function plannedOf({ head, role, sources, span }: Joined, purchases: readonly Pu
     zones.size > 1 && say`The purchases have different time zones, so "${name}" is in UTC.`,
     head.kind === 'number' &&
       coarsest < column.decimals &&
-      say`The purchases have steps from ${step(column.decimals)} to ${step(coarsest)} in "${name}". Zeros at the end of a number do not mean more precision.`,
+      say`The purchases have different precisions, from ${step(column.decimals)} to ${step(coarsest)}, in "${name}". Zeros at the end of a number do not mean more precision.`,
   ].filter((note) => note !== false);
   const lacking = role === 'time' || role === 'asked' ? [say`"${name}" is empty.`] : [];
   const notes = purchases.map((_, index) => {

@@ -154,7 +154,7 @@ const consequence = say`Members without coins cannot give or get free shares.`;
 
 function needsCoins(authority: Hex): AppError {
   return new AppError('AUTHORITY_NEEDS_COINS', {
-    what: say`The authority has no coins for the allowance that free shares need.`,
+    what: say`Members need a tiny amount of coins even for free shares, and the authority has no coins left to give them.`,
     consequence,
     remedy: say`Send it one coin from the treasury, with "vouchsafe network fund ${authority} 1".`,
   });
@@ -162,7 +162,7 @@ function needsCoins(authority: Hex): AppError {
 
 function usedUp(account: Hex): AppError {
   return new AppError('ALLOWANCES_USED_UP', {
-    what: say`The authority has reached its limit of allowances for free shares.`,
+    what: say`The authority gives members the tiny amount of coins that free shares need, and has reached its limit for that.`,
     consequence,
     remedy: say`Send coins to the member yourself, with "vouchsafe network fund ${account} 0.01".`,
   });

@@ -48,9 +48,9 @@ export class KeyRights {
     const { applications } = this.#context;
     if (identity.pseudonym !== entity.pseudonym)
       throw new AppError('PKG_IDENTITY_NOT_YOURS', {
-        what: 'The request was signed by a different pseudonym than the one in the identity.',
+        what: 'The request asks for the key of one pseudonym, but was signed by another.',
         consequence: 'No key was issued.',
-        remedy: 'Sign with the pseudonym in the identity.',
+        remedy: 'Sign the request with the pseudonym whose key you ask for.',
       });
     // A revoked buyer still gets the keys for the data that it has bought.
     const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
@@ -59,13 +59,13 @@ export class KeyRights {
       throw new AppError('PKG_PSEUDONYM_REVOKED', {
         what: 'The person behind this pseudonym was revoked.',
         consequence: 'No key was issued.',
-        remedy: "Ask the PKG's operator for the reason.",
+        remedy: "Ask the network's operator for the reason.",
       });
     const isOwned =
       identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
     if (!isOwned)
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
-        what: 'The dataset or offer in the identity is not recorded for this pseudonym in a final block.',
+        what: 'The network has not recorded this dataset or offer for the pseudonym that asks for its key.',
         consequence: 'No key was issued.',
         remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
       });
@@ -110,7 +110,7 @@ export class KeyRights {
     throw new AppError('PKG_COMPARISON_REFUSED', {
       what: 'The operator does not allow you to compare these datasets.',
       consequence: 'No key was issued.',
-      remedy: "Ask the PKG's operator for the reason.",
+      remedy: "Ask the network's operator for the reason.",
     });
   }
 
@@ -145,9 +145,9 @@ export class KeyRights {
       identity.kind === 'dataset' ? [contracts.dataRecords, earlier?.dataRecords] : [contracts.sharingMarket, ...this.#markets()];
     if (identity.chainId !== BigInt(chain.chainId) || !known.includes(identity.contract))
       throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
-        what: 'The chain or contract in the identity does not belong to this network.',
+        what: 'The requested key is for a chain or contract of another network.',
         consequence: 'No key was issued.',
-        remedy: 'Ask the PKG of the network to which the identity belongs.',
+        remedy: 'Ask for the key in the network to which the data belongs.',
       });
     return identity;
   }

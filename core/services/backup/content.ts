@@ -304,7 +304,7 @@ function notJoined(): AppError {
   return new AppError('BACKUP_BEFORE_JOINING', {
     what: 'This authority has not joined a network yet.',
     consequence: 'No backup was made.',
-    remedy: 'Save the backup after the authority has joined and holds its share.',
+    remedy: 'Save the backup after the authority has joined and holds its key share.',
   });
 }
 

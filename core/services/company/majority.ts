@@ -28,9 +28,9 @@ export async function majorityOf(provider: ChainProvider, network: Network, own:
 export function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {
   if (authorities !== undefined) return authorities;
   throw new AppError('CHANGE_NEEDS_SPLIT', {
-    what: "This network's PKG has not been split into authorities.",
+    what: 'This network still has a single key service (PKG), which has not been split among several authorities.',
     consequence: 'Nothing was changed.',
-    remedy: 'Split the PKG first, in the app or with `vouchsafe authorities split`.',
+    remedy: 'First split the key service (PKG) among several authorities, in the app or with `vouchsafe authorities split`.',
   });
 }
 

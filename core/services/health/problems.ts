@@ -24,7 +24,7 @@ export const problems = {
   ),
   noMajority: problem(
     'no-majority',
-    say`Too few authorities work, so nobody can join or open bought data.`,
+    say`Too few authorities work, so nobody can join or open newly delivered data.`,
     say`Start or repair the authorities.`,
   ),
   noStorage: problem(
@@ -92,7 +92,7 @@ export const problems = {
     ),
   shareMissing: problem(
     'share-missing',
-    say`The authority lacks its share.`,
+    say`The authority is missing its key share.`,
     say`Renew the key shares under Authorities, or run \`vouchsafe authorities change --renew\`.`,
   ),
   authorityBlocked(blocker: ServiceBlocker): Problem {
@@ -149,7 +149,7 @@ export const problems = {
   },
   developmentKeys: problem(
     'development-keys',
-    say`This network uses development keys, whose maker could forge proofs.`,
+    say`This network uses development keys, whose creator could forge proofs that data meets a buyer's conditions. This matters when members pay for data. It does not affect the encryption.`,
     say`Before you trade for real money, begin a ceremony under Authorities, or with \`vouchsafe node ceremony\` (without nodes: \`ceremony begin\`).`,
   ),
 };

@@ -59,10 +59,10 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
 
 function shortages({ validators, endpoints, authorities, storage, catalogue }: Spare): Sentence[] {
   return [
-    validators < 0 && say`The other validators that can vote are too few to make blocks.`,
+    validators < 0 && say`Without your validators, too few could vote to make new blocks.`,
     endpoints < 0 && say`No other company's chain endpoint answers, so members could not reach the chain.`,
-    authorities < 0 && say`The other working authorities are no majority, so keys and disputes would wait.`,
-    storage < 0 && say`The other storage nodes that take files are too few for new offers.`,
+    authorities < 0 && say`Without your authority, too few would be working to issue keys or to decide disputed sales.`,
+    storage < 0 && say`Without your storage node, too few would accept files, so members could not make new offers.`,
     storage >= 0 && catalogue < 0 && say`The other storage nodes are too few for members to read the catalogue or a listing.`,
   ].filter((reason) => reason !== false);
 }

@@ -40,7 +40,7 @@ export async function checkClock(watch: ClockWatch): Promise<number> {
   if (jumpedMs === 0) return CLOCK_POLL_MS;
   throw new AppError('CLOCK_JUMPED', {
     what: say`The computer's clock has jumped ahead by about ${daysOf(jumpedMs)} days, or Vouchsafe was off for that long.`,
-    consequence: 'These days do not count for the deletion of old data.',
+    consequence: 'Until you confirm the date, Vouchsafe ignores these days when it decides which data is old enough to delete.',
     remedy: "Correct the computer's date. If it is right, confirm it in the app, or with `vouchsafe clock confirm`.",
   });
 }

@@ -132,7 +132,7 @@ export function enrolmentRevoked(): AppError {
   return new AppError('REQUEST_ENROLMENT_REVOKED', {
     what: 'The enrolment of this pseudonym was revoked.',
     consequence: 'The request was refused and changed nothing.',
-    remedy: "Ask the PKG's operator for the reason.",
+    remedy: "Ask the network's operator for the reason.",
   });
 }
 

@@ -46,7 +46,7 @@ function chainHalted(): AppError {
   return new AppError(
     'SERVICE_BUSY',
     {
-      what: 'The network records nothing at the moment, so current rights to the data cannot be checked.',
+      what: 'The network is not recording new blocks at the moment, so the service cannot check who may access the data.',
       consequence: 'No key was released and no data was deleted. The step is safe to repeat.',
       remedy: 'Try again later. If this lasts, ask the operator to check that enough validators are running.',
     },

@@ -44,7 +44,9 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
  */
 export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
   if (wanted !== undefined && chain.genesisHash !== null)
-    refuseChange(say`Only an external chain has an agreement. On this network's own chain, programs verify each answer.`);
+    refuseChange(
+      say`You can set how many nodes must agree only for an external chain. On this network's own chain, programs verify each answer.`,
+    );
   const majority = Math.floor(rpcUrls.length / 2) + 1;
   const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))

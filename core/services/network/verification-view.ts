@@ -43,14 +43,20 @@ export async function forkErrorOf({ follower }: ChainProvider): Promise<ErrorVie
 
 function ofOwnChain({ fork, isAheadOfNodes, requiresProofs }: TrustStatus): Finding {
   if (fork !== null)
-    return { state: 'forked', words: say`Reading has stopped, because validators signed conflicting blocks. Tell the operator.` };
+    return {
+      state: 'forked',
+      words: say`Vouchsafe has stopped using the network, because its validators signed conflicting blocks. Tell the operator.`,
+    };
   if (isAheadOfNodes)
     return {
       state: 'ahead',
       words: say`The nodes lack blocks that were verified earlier. Ask the operator whether the network was restored.`,
     };
   if (requiresProofs) return { state: 'verified', words: say`The network's answers are verified.` };
-  return { state: 'partly', words: say`The network's answers are only partly verified. Ask the operator to publish a checkpoint.` };
+  return {
+    state: 'partly',
+    words: say`This computer can verify the network's answers only in part. This concerns the records of all your trades and shares. Ask the operator to publish a checkpoint.`,
+  };
 }
 
 function ofExternalChain(agreement: number, nodes: number): Finding {

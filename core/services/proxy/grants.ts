@@ -266,7 +266,7 @@ export class ProxyGrants {
     const { offer, live, ended } = await this.#chainStatus(row);
     if (offer === null || offer.consumer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
-        what: 'Fragments of this offer are for its buyer only.',
+        what: 'Only the buyer of this offer may fetch the fragments of its key.',
         consequence: 'No fragment was made.',
         remedy: 'Sign with the pseudonym that published the request.',
       });

@@ -348,7 +348,7 @@ export class ProxySales {
     const offer = await trade.offer(BigInt(offerId));
     if (offer?.buyer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
-        what: 'Fragments of this offer are for its buyer only.',
+        what: 'Only the buyer of this offer may fetch the fragments of its key.',
         consequence: 'No fragment was made.',
         remedy: 'Sign with the pseudonym that published the request.',
       });

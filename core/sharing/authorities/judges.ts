@@ -69,7 +69,7 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
   return new AppError('JUDGE_NOT_IN_TURN', {
     what:
       turn === null
-        ? say`This offer is not an unconfirmed sale that your authority judges.`
+        ? say`Your authority cannot decide this offer. It is not a sale that awaits confirmation, or other authorities are responsible for it.`
         : say`Your authority may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
     consequence: 'Nothing was judged.',
     remedy: 'Keep the authority running. It checks each unconfirmed sale when its turn comes.',

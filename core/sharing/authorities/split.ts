@@ -21,7 +21,7 @@ export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boo
 export function requireCurrentJudges(network: Network, market: Hex): void {
   if (!isEarlierMarket(network, market)) return;
   throw new AppError('OFFER_MARKET_CLOSED', {
-    what: 'This request is on a market that closed when the PKG was split.',
+    what: 'This request was published before the network changed to several authorities, so it cannot get offers any more.',
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Ask the buyer to publish the request again.',
   });

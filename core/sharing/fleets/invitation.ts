@@ -120,7 +120,7 @@ export function readFleetInvitation(text: string): FleetInvitation & { readonly 
   const invitation = fleetInvitationIn(text);
   if (invitation !== null) return { ...invitation, template: readTemplate(JSON.stringify(invitation.fleet.template)) };
   throw new AppError('INVITATION_UNREADABLE', {
-    what: 'This file is no invitation to a fleet, is damaged, or needs a newer Vouchsafe.',
+    what: 'This file is not an invitation to a fleet, is damaged, or needs a newer Vouchsafe.',
     consequence: 'Nothing was changed.',
     remedy: 'Update Vouchsafe, or ask the sender to send the invitation again.',
   });
@@ -144,14 +144,15 @@ export function customerOf(invitation: InvitationKey, author: Hex, mandate: Hex 
 export function requireMakerCode(maker: Hex, typed: string | undefined): void {
   if (typed === undefined)
     throw new AppError('INVITATION_CODE_NEEDED', {
-      what: 'Anybody could have written this invitation, so you must compare its code.',
+      what: "Anybody could have written this invitation. To check that it is genuine, you need the sender's code.",
       consequence: 'Nothing was sent.',
       remedy: 'Ask the sender for the code by phone. On the command line, add --code CODE.',
     });
   if (!isSameCode(typed, makerCode(maker)))
     throw new AppError('INVITATION_CODE_DIFFERS', {
-      what: 'This invitation has another code.',
+      what: 'The code that you entered does not match this invitation.',
       consequence: 'Nothing was sent.',
-      remedy: 'Check the code with the sender. If it is right, the file is not the one that was sent.',
+      remedy:
+        'Check the code with the sender. If you typed it correctly, do not use this file, because it is not the one that the sender made.',
     });
 }

@@ -145,7 +145,7 @@ export const purchaseRules = {
     if (period < subscribed.first || period > limitsOf(standing).last) return say`The period is outside the subscription.`;
     return unless(periodRange(subscribed.cadence, period).toMs <= 1000 * blockSeconds, say`The period has not ended yet.`);
   },
-  B3: ({ offer }, { books }) => unless(!books.isCharged(offer.delivery?.period ?? -1), say`You have bought this period already.`),
+  B3: ({ offer }, { books }) => unless(!books.isCharged(offer.delivery?.period ?? -1), say`You have received this period already.`),
   B13: (_, standing) => unless(!standing.subscribed.isStopped && !isStoppedOnChain(standing), say`The subscription has stopped.`),
   B6: (_, standing) => unless(periodsLeft(standing) > 0, say`The budget is used up.`),
   B7: (_, standing) => unless(doubtsOf(standing).length === 0, say`An earlier delivery has not passed its check.`),

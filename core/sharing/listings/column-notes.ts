@@ -4,7 +4,7 @@ import { visibleLine } from '../../base/visible-text.ts';
 import { conversionNote } from './conversion-notes.ts';
 import { absentColumns, conversionsOf, type Listing } from './listing.ts';
 
-export const absenceNote = (title: string): Sentence => say`"${visibleLine(title)}" has no series, and stays empty.`;
+export const absenceNote = (title: string): Sentence => say`No series is chosen for the column "${visibleLine(title)}", so it stays empty.`;
 
 /** Tells both sides which columns of a feed are converted or absent. */
 export function columnNotes(listing: Pick<Listing, 'columns' | 'converted' | 'absent'>): Sentence[] {

@@ -58,18 +58,18 @@ export function readInvitation(text: string): Invitation {
   if (invitation !== null) return invitation;
   if (/"format"\s*:\s*"vouchsafe-invitation-2"/.test(text))
     throw new AppError('INVITATION_UNREADABLE', {
-      what: 'This file asks for the data of your machines, and holds no share.',
+      what: "This file invites you to send your machines' data to a fleet. It does not share any data with you.",
       consequence: 'Nothing was changed.',
-      remedy: 'Supply the fleet with it. On the command line, use fleet supply.',
+      remedy: 'Accept it as an invitation to a fleet. On the command line, use fleet supply.',
     });
   if (/"format"\s*:\s*"vouchsafe-invitation-/.test(text))
     throw new AppError('INVITATION_UNREADABLE', {
-      what: 'This file invites you to a network, and holds no share.',
+      what: 'This file invites you to join a network. It does not share any data with you.',
       consequence: 'Nothing was changed.',
       remedy: 'Join the network with it. To receive data, ask its owner for the invitation to a share.',
     });
   throw new AppError('INVITATION_UNREADABLE', {
-    what: 'This file is no invitation to a share, is damaged, or needs a newer Vouchsafe.',
+    what: 'This file is not an invitation to a share, is damaged, or needs a newer Vouchsafe.',
     consequence: 'Nothing was changed.',
     remedy: 'Update Vouchsafe, or ask the owner to send the invitation again.',
   });

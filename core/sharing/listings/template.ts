@@ -223,7 +223,8 @@ function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pic
       return say`The column "${title}" has ${contentOf(found, wanted)}, but the template has ${contentOf(wanted, found)}.`;
     const take = takeOf({ kind: found.kind, take: feed.takes?.[place] }, feed.cadence) ?? '';
     const wantedTake = takeOf(wanted, template.cadence) ?? '';
-    if (take !== wantedTake) return say`The column "${title}" has the rule "${take}" for intervals, but the template has "${wantedTake}".`;
+    if (take !== wantedTake)
+      return say`The column "${title}" combines the readings of an interval with "${take}", but the template asks for "${wantedTake}".`;
   }
   return null;
 }

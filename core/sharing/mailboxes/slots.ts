@@ -69,13 +69,13 @@ export function requireAdmitted(held: readonly Letter[], letter: Letter): void {
   if (rules.access === 'closed' && !closes(letter))
     throw new AppError('MAILBOX_CLOSED', {
       what: 'This invitation was withdrawn.',
-      consequence: 'The change was not passed on.',
+      consequence: 'The change was not sent to the other side.',
       remedy: 'Use a new invitation.',
     });
   if (letter.rules === null && !admits(rules, letter.author))
     throw new AppError('MAILBOX_NOT_ADMITTED', {
       what: 'This invitation is reserved for other pseudonyms.',
-      consequence: 'The change was not passed on.',
+      consequence: 'The change was not sent to the other side.',
       remedy: 'Ask its sender for a new invitation.',
     });
 }

@@ -60,7 +60,8 @@ interface Company {
 /** Returns a file's content with all fields, also those of later versions. @throws AppError `PLAN_INVALID`, `NETWORK_FILE_*` */
 export function sharedContentOf(file: string): SharedContent {
   const { authorities, chain } = readNetworkFile(file).network;
-  if (authorities === undefined) throw planInvalid(say`This network's PKG has not been split into authorities.`);
+  if (authorities === undefined)
+    throw planInvalid(say`This network still has a single key service (PKG), which has not been split among several authorities.`);
   if (chain.genesisHash === null) throw planInvalid(say`This network uses an external chain and has no validators of its own.`);
   return (JSON.parse(file) as { network: SharedContent }).network;
 }
@@ -209,7 +210,7 @@ function validatorListsOf(present: ValidatorList, companies: readonly Company[])
 function stepsBetween(present: ValidatorList, target: ValidatorList): ValidatorList[] {
   const lists = validatorListFault(present) === null ? validatorSteps(present, target) : null;
   if (lists !== null) return lists;
-  const fault = validatorListFault(target) ?? say`no series of single changes leads to the planned list`;
+  const fault = validatorListFault(target) ?? say`the planned list of validators cannot be reached by changing one validator at a time`;
   throw planInvalid(say`This change of the validators is not possible: ${fault}.`);
 }
 

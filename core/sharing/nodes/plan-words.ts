@@ -74,7 +74,7 @@ export function stepWords({ plan, validatorLists }: PlanEffects, step: PlanStep)
     case 'settle':
       return step.addsMarket ? say`Opening a market with the new list of storage nodes.` : say`Publishing the checkpoint.`;
     case 'authorities':
-      return say`Giving the authorities new shares.`;
+      return say`Giving the authorities new key shares.`;
   }
 }
 

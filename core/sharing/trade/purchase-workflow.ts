@@ -230,7 +230,7 @@ async function fetchFile(
   throw (
     failureToReport(failures) ??
     new AppError('HEADER_NOT_RECORDED', {
-      what: 'No storage node has the recorded header of this dataset.',
+      what: 'No storage node has the recorded header of this dataset, which holds its encrypted key.',
       consequence: 'Nothing was paid.',
       remedy: "Do not buy this offer, and tell the network's operator.",
     })

@@ -252,7 +252,7 @@ function claimedSeal(share: InvitedShare): ClaimedSeal {
 
 function noInvitation(): AppError {
   return new AppError('INVITATION_UNREADABLE', {
-    what: 'This file is no invitation.',
+    what: 'This file is not an invitation.',
     consequence: 'Nothing was changed.',
     remedy: 'Choose another file, or ask the sender to send the invitation again.',
   });

@@ -434,7 +434,7 @@ function threePlaces(): number[] {
 
 function memberUnknown(): AppError {
   return new AppError('MEMBER_UNKNOWN', {
-    what: 'This network has no name and contact for these 24 words.',
+    what: 'This network knows no member with these 24 words.',
     consequence: 'The profile was not restored.',
     remedy: 'Check that you chose the file of the right network. If you did, enter your details and restore again.',
   });

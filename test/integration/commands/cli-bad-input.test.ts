@@ -173,7 +173,7 @@ describe('the command line', () => {
   });
 
   test('does not send a transaction that the contract would reject, and reports the reason', async () => {
-    expect(await succeeds(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
+    expect(await succeeds(`identity withdraw --to ${address} --home ${home()}`)).toContain('There are no coins to withdraw');
     const participant = await openParticipant({ home: home(), lock: { passphrase } });
     const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
     await expect(withdrawal).rejects.toThrow('The contract would refuse withdraw: NothingToWithdraw');

@@ -122,7 +122,7 @@ describe('two people with two homes', () => {
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
-    expect(await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`)).toContain('The data meets the requirement.');
+    expect(await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`)).toContain('The data meets the request.');
     const made = await ada.does(
       `offer make ${requirement} ${dataset} --short-windows`,
       moreThanAsked('--short-windows has no effect: .*\n'),
@@ -162,7 +162,7 @@ describe('two people with two homes', () => {
     expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n  Paid.`);
     expect(await carl.does('purchase list')).toContain(`${offer}  ended  dataset ${dataset}\n`);
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('5.5 coins paid');
-    expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('The market holds nothing');
+    expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('There are no coins to withdraw');
     const activity = await carl.does(`activity ${offer}`);
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
     expect(claimed).toBe(`claim: final in block ${/(\d+) {2}Ended .*\nnow: paid/.exec(activity)?.[1]}\n`);

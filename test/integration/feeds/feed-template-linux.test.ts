@@ -132,14 +132,19 @@ test('at a terminal, an invited customer corrects its typing errors, and nothing
   const units = ['no', 'Kelwin', 'K', 'temprature', 'temperature'];
   const first = await atTerminal(supply, ['1234', code.toLowerCase(), ...names, '', ...series, ...units, 'yes', 'no']);
   expect(first.screen).toMatch(
-    /another code.*no slash.*Nearest names: "oven1.t".*needs numbers in °C.*oven1.t \(in K\) as "heat".*nothing as "oil"/s,
+    /does not match this invitation.*no slash.*Nearest names: "oven1.t".*needs numbers in °C.*oven1.t \(in K\) as "heat".*"oil" stays empty/s,
   );
-  expect(first.screen).toMatch(/oven2.t \(in K\).*not agreed to what leaves of the machine oven2.*Repeat the command/s);
+  expect(first.screen).toMatch(/oven2.t \(in K\).*not agreed to send this data from the machine oven2.*Repeat the command/s);
+  expect(first.screen).toMatch(/What is sent.*Only you and .* can read this.*To stop sending.*supplied end \S+ oven1.*Start sending/s);
+  expect(first.screen).not.toMatch(/\b(?:sold|paid|budget)\b/);
   expect(first.code).toBe(1);
   expect(await machines()).toMatchObject([{ name: 'oven1', columns: [{ series: 'oven1.t' }, { series: null }] }]);
 
   await maker.types('fleet', 'change', 'ovens', '--add-column', 'fan');
   await maker.types('fleet', 'customers', 'ovens');
+  const shown = await maker.run('fleet', 'show', 'ovens');
+  expect(shown.output).toContain('Plant/oven1');
+  expect(shown.output).not.toMatch(/\b(?:paid|spent|budgets?)\b/);
   const answer = ['fleet', 'supplied', 'answer', 'ovens'];
   expect(await atTerminal(answer, ['', 'no'])).toMatchObject({ code: 1 });
   expect(await machines()).toMatchObject([{ unanswered: ['fan'] }]);

@@ -128,7 +128,7 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
   const bought = await maker.types('purchase', 'protection', String(offer.offerId), '--check');
   for (const { parties, limits } of [sold, bought]) {
     expect(parties).toContainEqual(expect.objectContaining({ id: 'authorities', sees: 'Issue keys, but cannot open the seal' }));
-    expect(limits).toContainEqual(expect.stringContaining('proves only that the data has a time'));
+    expect(limits).toContainEqual(expect.stringContaining('proves only that the data has timestamps'));
   }
 });
 

@@ -112,7 +112,7 @@ test('an export cuts inside periods, names what it lacks, and leaves the table a
   expect(await buyer.types('subscription', 'export', id, file, '--from', at(0.5), '--until', at(2.5))).toMatchObject({
     periods: 2,
     rows: 6,
-    warnings: expect.arrayContaining([expect.stringContaining('lacks 1 of the paid periods')]),
+    warnings: expect.arrayContaining([expect.stringContaining('lacks 1 of the delivered periods')]),
   });
   expect(await refusal(buyer, 'export', id, file)).toBe('FILE_EXISTS');
   expect(await refusal(buyer, 'export', id, join(into, 'all.parquet'))).toBe('EXPORT_NOT_POSSIBLE');

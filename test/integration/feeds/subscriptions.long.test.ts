@@ -318,7 +318,7 @@ test('no program has logged a fault', () => {
   const expected = [
     /: The budget is/,
     /: subscription 0x\w+: (working|late|stopped) \((?!error)/,
-    /: Your table lacks 4 of the paid periods/,
+    /: Your table lacks 4 of the delivered periods/,
     /^buyer: Deliveries have disappeared from/,
   ];
   expect(faults.filter((line) => !expected.some((pattern) => pattern.test(line)))).toEqual([]);

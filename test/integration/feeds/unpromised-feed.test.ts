@@ -92,8 +92,11 @@ test('the hot hour leaves at once, and the incomplete one waits, also under a ve
   writeFileSync(scene.at('wider.json'), templateText(wider));
   const oil = ['--add-columns', 'press.oil=Oil', '--unit', 'Oil=psi'];
   const { columnNotes, warnings } = await plant.types('feed', 'change', 'press1', '--template', scene.at('wider.json'), ...oil);
-  expect([columnNotes.join(), warnings]).toEqual([expect.stringMatching(/°F to °C.*psi to bar.*"Force" has no series/), []]);
-  expect((await plant.run('feed', 'change', 'press1', '--between', 'Oil=0..9')).errors).toContain('promises no conditions');
+  expect([columnNotes.join(), warnings]).toEqual([
+    expect.stringMatching(/°F to °C.*psi to bar.*No series is chosen for the column "Force"/),
+    [],
+  ]);
+  expect((await plant.run('feed', 'change', 'press1', '--between', 'Oil=0..9')).errors).toContain('cannot have conditions');
 
   await maker.start();
   const { code } = await maker.types('share', 'accept', scene.at('press1.share'), '--into', scene.at('press1.csv'));
@@ -120,7 +123,7 @@ test('a skipped hour stays at home after a restart, and one that still lacks rea
   await plant.types('feed', 'change', 'press1', '--gap-wait', '0');
   await expect.poll(() => rowsIn('press1.csv')['10,4,6.8948'], patiently).toBe(5);
   const { periods } = await plant.types('feed', 'show', 'press1');
-  expect(periods[current]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('never leaves') });
+  expect(periods[current]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('you chose not to send it') });
 });
 
 test('an unsealed feed sells the hours from before a column was added, too', async () => {

@@ -91,7 +91,7 @@ test('a halted chain releases nothing until it records again, and the buyer is t
   story.setLies((await story.startBranch('present', { order: halted })).ask);
   const { buyer, work } = await startRoles(story);
   const releases = [work['storage node: fragment of the sale'](), work['authority: key of the sale']()];
-  await Promise.all(releases.map((release) => expect(release).rejects.toThrow('records nothing')));
+  await Promise.all(releases.map((release) => expect(release).rejects.toThrow('is not recording new blocks')));
   story.setLies(honest);
   await expectWorking(buyer);
 });

@@ -13,7 +13,7 @@ import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 const folder = mkdtempSync(join(tmpdir(), 'unknown-program-'));
 const run = { passphrase: 'a passphrase of a test' };
 const lock = { ...run, cost: cheapCost };
-const warning = 'the network names programs for proofs that are not part of this version';
+const warning = 'the network asks for proof programs that are not part of this version';
 
 let net: FirewalledNetwork;
 beforeAll(async () => {

@@ -186,7 +186,7 @@ test('running programs go back from a lost market only with consent', async () =
 
   for (const member of [owner, buyer]) {
     await soon(() => viewOf(member)).toMatchObject({ state: 'needs-consent', olderFile: { lostMarkets: 1 } });
-    await expect(member.call('reconciliation.accept', { code: '0000' })).rejects.toThrow('another code');
+    await expect(member.call('reconciliation.accept', { code: '0000' })).rejects.toThrow('code that you entered does not match');
     expect((await networkIn(member.home)).network.markets).toHaveLength(2);
     await member.call('reconciliation.accept', { code: (await viewOf(member)).olderFile?.code as string });
   }

@@ -138,7 +138,7 @@ test('a question names the command that mends it, and the series goes on under a
     new RegExp(`${label}: vouchsafe source (.*) --home`).exec((await source(['show', 'yard', word])).output)?.[1]?.split(' ') ?? [];
   await json(await suggested('well.value', 'Keep it as it is'));
   const rule = await suggested('tank', 'See the messages and choose');
-  expect((await source(rule)).output).toMatch(/stored in doubt.*Fields: .*quality/s);
+  expect((await source(rule)).output).toMatch(/stored, but possibly wrong.*Fields: .*quality/s);
   const tried = await json([...rule, '--good', 'K7', '--dry-run']);
   expect([tried.saved, tried.messages[0].readings[0], tried.messages[0].inDoubt]).toMatchObject([false, { value: '41.5' }, []]);
   expect(await json(['rule', 'yard', '--for', 'typo', '--good', '1', '--wait', '1'])).toMatchObject({ error: { code: 'NO_MESSAGE_YET' } });

@@ -176,7 +176,11 @@ test('a stopped subscription writes the periods of earlier subscriptions, and sa
   const view = await writeInto('second-again');
   expect(linesOf('second-again')).toEqual(linesOf('second'));
   expect(view.warnings).toEqual([]);
-  expect(paidIn(view).map(({ reason }) => reason && english(reason))).toEqual([null, null, 'A later subscription has bought this period.']);
+  expect(paidIn(view).map(({ reason }) => reason && english(reason))).toEqual([
+    null,
+    null,
+    'A later subscription has received this period.',
+  ]);
 });
 
 test('a home from the phrase gets the periods of all versions, and pays nothing again', async () => {
@@ -196,7 +200,7 @@ test('an offer that breaks its own version and is bought by hand stays out, with
   const offered = async () => (await shown()).recent[4]?.offerId ?? '';
   await expect.poll(offered, patiently).not.toBe('');
   await buyer.call('purchase.accept', { offerId: await offered() });
-  const warning = 'Your table lacks 1 of the paid periods. The offer names other times or columns than this period of the feed has.';
+  const warning = 'Your table lacks 1 of the delivered periods. The offer names other times or columns than this period of the feed has.';
   await expect.poll(async () => (await shown()).warnings.map(english), patiently).toEqual([warning]);
   await expect.poll(() => notices.filter((notice) => notice === warning), patiently).toHaveLength(1);
   expect(linesOf('restored')).toEqual(threeHours);
@@ -226,6 +230,6 @@ test('periods that the storage nodes have dropped are reported, unless the table
   await net.wait((60 * DAY_MS) / 1000);
   await restoreFromPhrase('late');
   const reason = 'The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.';
-  expect((await subscribe('late')).warnings.map(english)).toContain(`Your table lacks 4 of the paid periods. ${reason}`);
-  expect((await writeInto('restored')).warnings.map(english)).toContain(`Your table lacks 1 of the paid periods. ${reason}`);
+  expect((await subscribe('late')).warnings.map(english)).toContain(`Your table lacks 4 of the delivered periods. ${reason}`);
+  expect((await writeInto('restored')).warnings.map(english)).toContain(`Your table lacks 1 of the delivered periods. ${reason}`);
 });

@@ -304,7 +304,7 @@ describe('a sale', () => {
     const { member, facts, text, sale } = await protectionOf(owner, offerId);
     expect(sale).toEqual(['unknown', 'done', 'done']);
     expect(facts.promisedBy?.length).toBeGreaterThanOrEqual(3);
-    expect(text).toMatch(/until the buyer confirmed.*Some of the conditions.*no ceremony.*external blockchain/);
+    expect(text).toMatch(/until the buyer confirmed.*Some of the conditions.*not jointly in a ceremony.*external blockchain/);
 
     const caller = { signal: new AbortController().signal, onProgress: () => undefined };
     const outcomesWith = async (proof: typeof facts.proof) => {

@@ -25,9 +25,9 @@ export function noUsableNode(failures: readonly unknown[]): unknown {
     {
       what:
         lie === undefined
-          ? 'The validators that answer lack blocks that this computer already knows.'
+          ? 'The validators that answer are missing blocks that this computer has already seen.'
           : say`No validator gave an answer that could be verified: ${lie.reason}.`,
-      consequence: 'Their answers were not used. Any transactions in the outbox are kept.',
+      consequence: 'Their answers were not used. Transactions that are waiting to be sent are kept.',
       remedy: 'Try again later, and tell the network operator. If the network was restored from a backup, run "vouchsafe network anchor".',
     },
     { cause: lie },

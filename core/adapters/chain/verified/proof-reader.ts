@@ -111,7 +111,7 @@ function noProofs(cause: unknown): AppError {
     'CHAIN_UNREACHABLE',
     {
       what: 'The validators that answer give no proofs, but this network requires them.',
-      consequence: 'Their answers were not used. Any transactions in the outbox are kept.',
+      consequence: 'Their answers were not used. Transactions that are waiting to be sent are kept.',
       remedy: 'Ask the network operator to update all validators, then repeat the step.',
     },
     { cause },

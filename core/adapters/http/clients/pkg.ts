@@ -244,7 +244,7 @@ export class PkgClient {
       throw new AppError('PKG_CANNOT_REVOKE', {
         what: 'The PKG runs an older version of Vouchsafe, which cannot revoke a single pseudonym.',
         consequence: 'The pseudonym gets no more coins from you, but it stays enrolled until it expires.',
-        remedy: "Ask the PKG's operator to update Vouchsafe, then repeat the step.",
+        remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
       });
     });
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });

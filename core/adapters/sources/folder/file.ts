@@ -91,7 +91,7 @@ function notRead(name: string, error: unknown, preset: string | undefined): unkn
     error.code,
     {
       what: say`The file ${name} was not read. ${what}`,
-      consequence: 'Its new readings are not in the journal yet. The other files are still read.',
+      consequence: 'Its new readings are not stored yet. The other files are still read.',
       remedy:
         preset !== undefined && error.code === 'DATASET_NO_COLUMN'
           ? say`The preset "${preset}" is for files with other columns. To read this file, add the folder as a new source without that preset.`

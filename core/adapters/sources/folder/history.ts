@@ -123,7 +123,7 @@ function seriesChanged(register: SeriesRegister, series: string, inFile: Sentenc
   const stored = register.get(series);
   const what =
     stored === undefined
-      ? say`It has ${inFile} for "${series}", but a feed sells that series with another type or unit.`
+      ? say`It has ${inFile} for "${series}", but a feed uses that series with another type or unit.`
       : say`It has ${inFile} for "${series}", but that series has ${describe(stored.kind, stored.unit)}.`;
   const restart = register.isSold(series)
     ? say`If the change is intended, end the feed and reset the series.`

@@ -36,7 +36,7 @@ export const source: SourceKind = {
   hasToken: true,
   checkChoice({ rules = [] }) {
     if (rules.some(({ time, sensor, lists, sampleRate }) => (time ?? sensor ?? lists ?? sampleRate) !== undefined))
-      throw choiceInvalid(say`A listener's rule can name only the quality.`, say`Leave it out.`);
+      throw choiceInvalid(say`For a source that receives InfluxDB writes, a rule can set only the quality field.`, say`Leave it out.`);
   },
 
   async check(given) {

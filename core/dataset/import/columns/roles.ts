@@ -102,7 +102,7 @@ export function splitQuestions({ series, layout }: Plan, { keys: given = [] }: R
   return [
     {
       topic: ['split', ...names],
-      about: say`Does "${names.join(', ')}" tell machines or sensors apart?`,
+      about: say`Does "${names.join(', ')}" say which machine or sensor a row belongs to?`,
       choices: [yes, say`no, it is ordinary data`],
       suggested: yes,
       answers: [answerOf(keys), answerOf(keys.filter((column) => !doubtful.includes(column)))],

@@ -42,14 +42,12 @@ export function textQuestions(
     answers: (['text', 'number'] as const).map((kind) => ({ kinds: Object.fromEntries(some.map((recipe) => [idOf(recipe), kind])) })),
   });
   if (mixed.length > QUESTIONS_MAX)
-    return [ask(['mixed-columns'], say`Many columns hold numbers, but cannot be read as numbers alone. How should they be read?`, mixed)];
+    return [ask(['mixed-columns'], say`Many columns hold numbers mixed with other content. How should they be read?`, mixed)];
   if (mixed.length > 0)
     return mixed.map((recipe) =>
-      ask(
-        ['mixed-column', recipe.name],
-        say`The column "${recipe.name}" holds numbers, but cannot be read as numbers alone. How should it be read?`,
-        [recipe],
-      ),
+      ask(['mixed-column', recipe.name], say`The column "${recipe.name}" holds numbers mixed with other content. How should it be read?`, [
+        recipe,
+      ]),
     );
   return hasNumbers || texts.some(isAsked)
     ? []

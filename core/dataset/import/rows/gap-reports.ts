@@ -51,7 +51,7 @@ export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Questi
   const open = tallies.filter((tally) => isOpen(tally) && !switches.has(tally.column));
   const marks = [...columnsOf(tallies.filter(({ verdict }) => verdict !== null))];
   const good = say`good, so the values are kept`;
-  const partly = say`bad only beside a placeholder such as 0`;
+  const partly = say`bad only if the value is a placeholder such as 0`;
   return [...Map.groupBy(open, ({ code }) => code)].slice(0, QUESTIONS_MAX).map(([code, some]) => {
     const hasGaps = gapCount(some) > 0;
     const own = columnsOf(some);

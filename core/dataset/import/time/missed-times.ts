@@ -120,7 +120,7 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     if (counted === null || !isElapsed(counted)) continue;
     const start = isoTime(counted.start, null);
     const name = nameOf(layout, column);
-    const about = say`The lines above the table name the time ${start}. Does "${name}" count from then?`;
+    const about = say`The lines above the table name the time ${start}. Does "${name}" hold the time that has passed since then?`;
     return [{ ...asked(column, about), topic: ['no-time', name, 'timeless'] }];
   }
   return [];

@@ -61,7 +61,7 @@ async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isI
   // An invited authority must not use a stored share here, because the inviting company chooses the chain. That company could forge the
   // chain's state to make this authority use a share that it received with another invitation.
   const deal = isInvited ? null : await keeper.deal(change.state, sealingKeys);
-  if (deal === null) throw changeInvalid(say`This authority has no current share.`);
+  if (deal === null) throw changeInvalid(say`This authority has no current key share.`);
   return deal;
 }
 

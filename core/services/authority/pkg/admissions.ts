@@ -164,7 +164,7 @@ function tooManyOpen(): AppError {
 
 function admissionUnknown(admissionId: Hex): AppError {
   return new AppError('ADMISSION_UNKNOWN', {
-    what: say`There is no invitation with the id ${admissionId}.`,
+    what: say`There is not an invitation with the id ${admissionId}.`,
     consequence: 'Nothing was changed.',
     remedy: 'Look at the list of invitations, and choose one of them.',
   });
@@ -172,8 +172,8 @@ function admissionUnknown(admissionId: Hex): AppError {
 
 function alreadyUsed(applicationId: Hex): AppError {
   return new AppError('ADMISSION_USED', {
-    what: say`This invitation has already admitted the application ${applicationId}.`,
-    consequence: 'Nothing was changed. It admits nobody else.',
+    what: say`This invitation has already been accepted, with the application ${applicationId}.`,
+    consequence: 'Nothing was changed. Nobody else can join with this invitation.',
     remedy: 'If that member must not trade, revoke the member.',
   });
 }

@@ -141,13 +141,13 @@ export class PkgEnrolments {
         throw new AppError('PKG_APPLICATION_EXISTS', {
           what: 'There is an application with this key already, with another name or contact.',
           consequence: 'The first application is unchanged.',
-          remedy: "Ask the PKG's operator to refuse the first application. Then apply with a new key.",
+          remedy: "Ask the network's operator to refuse the first application. Then apply with a new key.",
         });
       }
       takeFromRate(applicationLimiter, networkOf(request.ip), say`PKG`);
       if (applications.waiting() >= limits.applicationsMax)
         throw new AppError('PKG_APPLICATIONS_FULL', {
-          what: 'The PKG takes no more applications.',
+          what: 'The network cannot take more applications at the moment.',
           consequence: 'Your application was not kept.',
           remedy: 'Ask its operator to decide the pending applications, and apply again later.',
         });
@@ -182,7 +182,7 @@ export class PkgEnrolments {
     throw new AppError('PKG_NOT_APPROVED', {
       what: say`The application is ${stateWords[application.state]}.`,
       consequence: 'No pseudonym was enrolled.',
-      remedy: application.state === 'pending' ? "Wait until the PKG's operator has approved it." : "Ask the PKG's operator.",
+      remedy: application.state === 'pending' ? "Wait until the network's operator has approved it." : "Ask the network's operator.",
     });
   }
 
@@ -278,7 +278,7 @@ export class PkgEnrolments {
       throw new AppError('PKG_PSEUDONYM_NOT_YOURS', {
         what: say`The pseudonym ${pseudonym.pseudonym} is not known here as yours.`,
         consequence: 'It was not revoked.',
-        remedy: "Ask the PKG's operator.",
+        remedy: "Ask the network's operator.",
       });
     this.#requirePossession(pseudonym, possession, applicantKey);
     const signature = (await account.signTypedData(domain, revocationTypes, { pseudonym: pseudonym.pseudonym })) as Hex;

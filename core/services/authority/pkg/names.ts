@@ -179,7 +179,7 @@ function notYours(pseudonym: Hex): AppError {
   return new AppError('PKG_PSEUDONYM_NOT_YOURS', {
     what: say`The pseudonym ${pseudonym} is not known here as yours.`,
     consequence: 'Nothing was changed.',
-    remedy: "Ask the PKG's operator.",
+    remedy: "Ask the network's operator.",
   });
 }
 

@@ -18,7 +18,8 @@ import type { AuthorityContext } from '../context.ts';
 
 /** @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*` */
 export async function verifiedState({ authorities, followed, provider }: AuthorityContext): Promise<NetworkState> {
-  if (authorities === null) throw planInvalid(say`This network's PKG has not been split into authorities.`);
+  if (authorities === null)
+    throw planInvalid(say`This network still has a single key service (PKG), which has not been split among several authorities.`);
   const { changes, networkFile } = await authorities.state();
   const epoch = await askValidators(provider, followed.network);
   if (networkFile === null || epoch.authorities !== followed.network.authorities?.contract)

@@ -20,6 +20,6 @@ export function delegateCannot(): AppError {
   return new AppError('DELEGATE_CANNOT', {
     what: 'This home is a delegate. It has one pseudonym, and neither a recovery phrase nor a membership of its own.',
     consequence: 'Nothing was changed.',
-    remedy: "Do this step in the home of the delegate's member.",
+    remedy: 'Do this step in the home of the member who created this delegate.',
   });
 }

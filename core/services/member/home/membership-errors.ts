@@ -9,7 +9,7 @@ export const roleWords = { owner: say`owner`, consumer: say`buyer` };
 
 export function notApplied(): AppError {
   return new AppError('IDENTITY_NOT_APPLIED', {
-    what: 'This home has not applied at the PKG yet.',
+    what: 'You have not applied for membership in this network yet.',
     consequence: 'Without an application, no pseudonym can be enrolled.',
     remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
   });
@@ -20,7 +20,7 @@ export function applicationUnsent(cause: AppError): AppError {
   const isSilent = cause.code === 'SERVICE_UNREACHABLE';
   const retry = say`The app and "vouchsafe run" send it again by themselves, and so does "vouchsafe identity show".`;
   const remedy = isSilent
-    ? say`If this lasts, Settings, Connection and "vouchsafe status" say what does not answer.`
+    ? say`If this continues, open Connection in Settings, or run "vouchsafe status", to see which service does not answer.`
     : cause.sentences.remedy;
   return new AppError(
     cause.code,
@@ -114,7 +114,7 @@ export function membershipRevoked(): AppError {
   return new AppError('REQUEST_ENROLMENT_REVOKED', {
     what: 'The enrolment of this pseudonym was revoked.',
     consequence: 'Nothing was sent.',
-    remedy: "Ask the PKG's operator for the reason.",
+    remedy: "Ask the network's operator for the reason.",
   });
 }
 
@@ -141,7 +141,7 @@ export function delegateWarning([term]: readonly { expires: number; isRevoked: b
 
 export function clocksDiffer(): AppError {
   return new AppError('PKG_ENROLMENT_INVALID', {
-    what: 'The PKG gave no later date. Its clock differs from the clock of this computer or of the chain.',
+    what: "The network did not extend the membership, because its key service's clock differs from the clock of this computer or of the chain.",
     consequence: 'Nothing was sent.',
     remedy: "Check this computer's date. If it is right, tell the operator of the network.",
   });

@@ -25,7 +25,7 @@ export async function hasRole({ chain, applied, keysOf }: Participant, role: num
 
 /** Both sides read the same sentence. */
 export const refusalTexts: Readonly<Record<RefusalCause, Sentence>> = {
-  limit: say`The limit of machines is reached. The maker can raise it, or remove a machine.`,
+  limit: say`The invitation allows no more machines. The maker can raise the limit, or remove a machine.`,
   removed: say`The maker has removed this machine. Only the maker can admit it again.`,
   'name-taken': say`Another machine has this name. The customer must end one of them, or choose another name.`,
   'not-free': say`The feed has a price, but an invited machine must be free.`,

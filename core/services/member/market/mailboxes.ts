@@ -149,7 +149,7 @@ function requireSize(box: Uint8Array, bytesMax: number): void {
   if (box.length <= bytesMax) return;
   throw new AppError('MAILBOX_LETTER_TOO_LARGE', {
     what: say`The message for this invitation has ${box.length} bytes, but storage nodes accept at most ${bytesMax}.`,
-    consequence: 'The change was not passed on.',
+    consequence: 'The change was not sent to the other side.',
     remedy: 'Use a further invitation for some of the machines.',
   });
 }
@@ -157,7 +157,7 @@ function requireSize(box: Uint8Array, bytesMax: number): void {
 function unknownMailbox(): AppError {
   return new AppError('MAILBOX_UNKNOWN', {
     what: 'The storage nodes do not know this invitation.',
-    consequence: 'The change was not passed on.',
+    consequence: 'The change was not sent to the other side.',
     remedy: 'Ask its sender to start Vouchsafe, and try again. If the problem persists, ask for a new invitation.',
   });
 }

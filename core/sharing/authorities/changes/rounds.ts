@@ -259,7 +259,7 @@ export class ChangeRounds {
     // Even if each deal is valid, the sum of the deals can contain the point at infinity, which clients refuse.
     // To detect this case, decode the sum in the same way as a client does.
     const commitments = decoded(() => checkPublishedShares(engine, sum.parameters, decodePublishedShares(engine, bytes, this.next.length)));
-    if (commitments === null) throw changeInvalid(say`The new shares do not match the network's public parameters.`);
+    if (commitments === null) throw changeInvalid(say`The new key shares do not match the network's public parameters.`);
     return { ...sum, commitments, published: toHex(bytes) };
   }
 }

@@ -27,7 +27,7 @@ const share: InvitedShare = {
 test('tells the three files apart', () => {
   expect(readJoiningFile(network)).toEqual({ kind: 'network', network });
   expect(readJoiningFile(invitation)).toEqual({ kind: 'invitation', network, ...extras });
-  expect(() => readInvitation(invitation)).toThrow('holds no share');
+  expect(() => readInvitation(invitation)).toThrow('does not share any data');
   expect(readJoiningFile(invitationText(share, network))).toEqual({ kind: 'share', network, share });
   expect(readJoiningFile(invitationText(share, network, extras))).toEqual({ kind: 'share', network, share, ...extras });
   const sealed = { ...share, sealed: true } as const;

@@ -185,7 +185,7 @@ export class Customer {
       member.host.notify('notice', {
         about: this.#about(fleet),
         title: say`The invitation of ${before.name} was used twice`,
-        body: say`The second use joins nothing. Call the customer. If the first use was a stranger's, issue the file again.`,
+        body: say`No machines were added for the second user. Call the customer. If a stranger accepted the invitation first, issue a new one.`,
       });
     // The signed listing decides about an end, and the share's invitation announces it. The letter only makes it look at once.
     for (const place of before.places)
@@ -219,7 +219,7 @@ export class Customer {
         about: this.#about(fleet),
         title:
           cause === null ? say`The machine ${machine} has joined "${fleet.name}"` : say`The machine ${machine} cannot join "${fleet.name}"`,
-        body: cause === null ? say`Its periods go into the fleet's table.` : refusalTexts[cause],
+        body: cause === null ? say`Its readings are added to the fleet's table.` : refusalTexts[cause],
       });
     }
     await this.save({ refusals });

@@ -157,7 +157,7 @@ export class Customers implements Feature<'customer.'> {
         throw shareError(
           'CUSTOMER_INVALID',
           say`The invitation of ${known.record.name} has other terms of use.`,
-          say`Keep those terms, or issue the file again. Its machines must then be supplied again.`,
+          say`Keep those terms, or issue a new invitation. The customer must then add its machines again.`,
         );
       await known.mutex(async () => {
         await known.save({ machinesMax });
@@ -220,7 +220,11 @@ export class Customers implements Feature<'customer.'> {
     const { participant } = member;
     const { key, machinesMax, name: invitee } = customer.record;
     if (customer.isWithdrawn)
-      throw shareError('INVITATION_WITHDRAWN', say`The invitation of ${invitee} was withdrawn.`, say`Issue the file again.`);
+      throw shareError(
+        'INVITATION_WITHDRAWN',
+        say`The invitation of ${invitee} was withdrawn.`,
+        say`Issue a new invitation for this customer.`,
+      );
     requireAdmissionFits(participant, { admission });
     requireOutsideTables(subscriptions.tables(), path);
     const terms = customer.record.terms && (await termsText(participant, customer.record.terms));

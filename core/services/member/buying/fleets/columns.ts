@@ -18,9 +18,12 @@ export function withColumn(template: Template, { title: typed, unit: spelling, k
   const title = typed.normalize().trim();
   if (title === '') throw cannotBuy('FLEET_INVALID', say`The column needs a title.`);
   if (kind === 'text' && (spelling !== '' || take !== undefined))
-    throw cannotBuy('FLEET_INVALID', say`A column of texts has no unit and no rule for intervals.`);
+    throw cannotBuy('FLEET_INVALID', say`A text column cannot have a unit, and you cannot choose how its values are combined.`);
   if (take !== undefined && template.cadence.every === null)
-    throw cannotBuy('FLEET_INVALID', say`This fleet has a row for each reading, so its columns have no rule for intervals.`);
+    throw cannotBuy(
+      'FLEET_INVALID',
+      say`This fleet keeps every reading as its own row, so you cannot choose how a column's readings are combined.`,
+    );
   const { recorded: unit, meanings } = spelling.trim() === '' ? { recorded: '', meanings: [] } : readUnit(spelling, title);
   if (meanings.length > 1)
     throw cannotBuy(

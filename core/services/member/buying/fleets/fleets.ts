@@ -124,7 +124,7 @@ export class Fleets implements Feature<'fleet.'> {
     if (template !== undefined && like === undefined) return { ...readTemplate(template), name };
     if (like !== undefined && template === undefined)
       return templateOf(name, (await readFeed(this.#member, this.#subscriptions, like)).listing);
-    throw cannotBuy('FLEET_INVALID', say`A fleet takes its shape either from a feed or from a template.`);
+    throw cannotBuy('FLEET_INVALID', say`To define the fleet's columns and period, choose either a feed or a template.`);
   }
 
   async #changeTable(request: RequestOf<'fleet.into'>): Promise<void> {

@@ -117,7 +117,7 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
     if (!request.replaces || (await findActive(subscriptionsOf(subscriptions, known))))
       throw cannotBuy(
         'MACHINE_EXISTS',
-        say`The machine "${known.name}" has another feed.`,
+        say`The fleet already has a machine "${known.name}", which uses a different feed.`,
         say`Choose another name. If this is its new feed, remove the machine first, and then replace its feed (--replace).`,
       );
     if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);

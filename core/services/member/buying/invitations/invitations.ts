@@ -207,7 +207,8 @@ export class Invitations implements Feature<'invitation.'> {
         say`This invitation is signed for the delegate ${share.mandate.delegate}.`,
         say`Accept it in the home of that delegate.`,
       );
-    if (share.kind === 'dataset' && keepDays) throw shareError('SHARE_INVALID', say`Days to keep are only for a feed.`);
+    if (share.kind === 'dataset' && keepDays)
+      throw shareError('SHARE_INVALID', say`You can set the number of days to keep data only for a feed, and this share is a dataset.`);
     if (share.kind === 'dataset' && path !== undefined) requireLocalPath(path);
     return share;
   }

@@ -30,7 +30,7 @@ export async function readAcceptedListing(member: Member, accepted: Accepted, si
   const { ended, version, price, terms } = known.listing;
   if (ended || (await isRevoked(member, known.owner)))
     throw new AppError('LISTING_ENDED', {
-      what: 'The owner does not sell this any more.',
+      what: 'The owner does not offer this data any more.',
       consequence: 'Nothing was paid.',
       remedy: 'Look for other data in the catalogue.',
     });

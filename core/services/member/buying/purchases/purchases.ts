@@ -194,7 +194,7 @@ function offerNotSealed(): AppError {
   return new AppError('OFFER_NOT_SEALED', {
     what: 'This offer is not sealed for you, although its share is sealed.',
     consequence: 'Nothing was paid.',
-    remedy: 'Do not buy this offer. Ask the owner whether it has made it.',
+    remedy: 'Do not accept this offer. Ask the owner whether the offer really comes from them.',
   });
 }
 

@@ -43,7 +43,7 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
   if (!isSuccessor(current, listing))
     throw cannotBuy(
       'LISTING_CHANGED',
-      say`This version has other periods, weakens the deadline, or lacks columns of yours.`,
+      say`You cannot switch to this version of the feed, because it has different periods, has a weaker deadline, or lacks columns that you receive.`,
       say`Keep your version.`,
     );
   if (fleet !== undefined) requireFit(fleet, listing, say`Keep your version.`);

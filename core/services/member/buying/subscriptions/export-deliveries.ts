@@ -68,7 +68,7 @@ export async function exportMachines(
   const exported = await write(member, selection, checkColumns ? { ...shape, checks } : shape, request, caller);
   const missed = checks.filter(({ result }) => result !== 'met').length;
   if (checkColumns || missed === 0) return exported;
-  const warning = say`Periods in this file that miss the template: ${missed}. Add the check columns to the fleet's table to see which.`;
+  const warning = say`Periods in this file that do not meet the fleet's template: ${missed}. Add the check columns to the fleet's table to see which.`;
   return { ...exported, warnings: [...exported.warnings, warning] };
 }
 
@@ -113,10 +113,10 @@ async function write(
 ): Promise<Exported> {
   const { path, format, replaces = true } = request;
   const lacking = [...Map.groupBy(reasons, (reason) => english(reason)).values()].map(
-    (same) => say`The export lacks ${same.length} of the paid periods. ${sentenceOf(same[0] as LocalizedText)}`,
+    (same) => say`The export lacks ${same.length} of the delivered periods. ${sentenceOf(same[0] as LocalizedText)}`,
   );
   if (offerIds.length === 0)
-    throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No paid period lies in this time.`, say`Choose another time.`);
+    throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No period in this time range has been delivered.`, say`Choose another time.`);
   const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
   const { rows, notes } = await (await participant.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);

@@ -14,7 +14,7 @@ type Found = Pick<PeriodFinding, 'kind' | 'why'>;
 
 const skipped: Found = {
   kind: 'skipped',
-  why: say`The owner has delivered later periods, but not this one. It may have left the promised range, or lack readings.`,
+  why: say`The owner has delivered later periods, but not this one. A value may have been outside the promised range, or readings may be missing.`,
 };
 const paused: Found = { kind: 'skipped', why: say`The owner had paused the feed, and does not deliver this period.` };
 /** For the periods whose details the home has dropped. */

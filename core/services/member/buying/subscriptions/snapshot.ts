@@ -64,7 +64,7 @@ function gapWarnings({ gaps }: Snapshot): Map<string, Sentence> {
   const warnings = new Map<string, Sentence>();
   for (const [text, same] of Map.groupBy(reasons, (reason) => english(reason))) {
     const reason = sentenceOf(same[0] as LocalizedText);
-    warnings.set(`gaps ${same.length} ${text}`, say`Your table lacks ${same.length} of the paid periods. ${reason}`);
+    warnings.set(`gaps ${same.length} ${text}`, say`Your table lacks ${same.length} of the delivered periods. ${reason}`);
   }
   return warnings;
 }
@@ -82,7 +82,10 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   if (snapshot.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is not a member any more. No deliveries follow.`);
   if (snapshot.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);
   if (state === 'paused')
-    warnings.set(`paused ${failedDeliveries(snapshot)[0]?.offerId}`, say`A delivery failed its check. Nothing is bought until you resume.`);
+    warnings.set(
+      `paused ${failedDeliveries(snapshot)[0]?.offerId}`,
+      say`A delivery failed its check. No more data arrives until you resume the subscription.`,
+    );
   if (state === 'used-up') warnings.set(`used-up ${revision}`, say`The budget is used up. Raise it to get further periods.`);
   if (state !== 'running') return warnings;
 

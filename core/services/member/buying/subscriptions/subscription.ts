@@ -223,10 +223,13 @@ export class Subscription {
     if (next !== null && isOvertaken(snapshot, next))
       warnings.set(
         `version ${next.version}`,
-        say`The owner replaced your version before your request arrived. Accept the new version to get deliveries.`,
+        say`The owner changed the feed before your subscription arrived. Accept the new version to get deliveries.`,
       );
     if (this.#events.isLatestRounded)
-      warnings.set('rounded', say`The latest delivery has rounded values. Its period names the columns and steps.`);
+      warnings.set(
+        'rounded',
+        say`The latest delivery has rounded values. The details of its period show which columns were rounded, and by how much.`,
+      );
     return warnings;
   }
 

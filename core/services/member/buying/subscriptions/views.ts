@@ -254,7 +254,7 @@ async function paidOutcome(
   later: Set<string>,
 ): Promise<Outcome> {
   const { offerId, subscriptionId, period } = paid;
-  if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has bought this period.` };
+  if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has received this period.` };
   const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
   const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason };

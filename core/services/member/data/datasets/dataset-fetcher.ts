@@ -96,7 +96,8 @@ export class DatasetFetcher {
     }
 
     const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
-    if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
+    if (record === null || salt === null)
+      throw notRestorable(say`The random value (salt) needed to restore this dataset was not found on the chain.`);
     const { header, context } = await this.#fetchHeader(keys, record);
     const sourceContext = decodeSourceContext(context);
     const identityKey = await pkg.identityKey(keys, datasetIdentity(network, record));

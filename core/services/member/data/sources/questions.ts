@@ -75,13 +75,23 @@ function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }:
   const { step, isQuiet, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {
     const split = isSold
-      ? say`Keep the series if it is one sensor. Otherwise split it, and continue it from the right sensor for its feed.`
+      ? say`If the values come from one sensor, keep the series. Otherwise split it into one series for each sensor, and then choose which sensor continues the series in your feed.`
       : say`Keep the series if it is one sensor. Otherwise split it.`;
     return { step: split, action: 'answer' };
   }
   if (isStored && isSold && holdsFileBack(code))
-    return { step: listed([step, say`A split ends the mixed series. Continue each sold one from the right sensor.`], ' '), action };
-  if (isStored && isQuiet) return { step: say`Keep the series as it is, or split it to read it as a new source would.`, action: 'answer' };
+    return {
+      step: listed(
+        [step, say`After a split, the mixed series get no more readings. If a feed uses one of them, choose which sensor continues it.`],
+        ' ',
+      ),
+      action,
+    };
+  if (isStored && isQuiet)
+    return {
+      step: say`Keep the series as it is, or split it. After a split, its values are read in the same way as in a newly added source.`,
+      action: 'answer',
+    };
 
   if (code === 'unclear-quality' && kind === 'folder')
     return { step: say`Import one of the files by hand, say which codes are good, and save a preset.`, action: null };
@@ -93,7 +103,7 @@ function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }:
   if (action === 'reset' && isSold) {
     const check = isStored
       ? say`Keep the series if its feed has the right unit. Otherwise end the feed.`
-      : say`A feed sells this series as it was. Undo the change at the machine, or end the feed and reset the series.`;
+      : say`A feed uses this series with its earlier type and unit. Undo the change at the machine, or end the feed and reset the series.`;
     return { step: check, action: null };
   }
   if (action === 'rebirth' && machine?.rebirth) {
@@ -106,8 +116,8 @@ function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }:
 
 export function questionError({ code, series, why, example, isStored, step }: ProblemView): AppError {
   const unstored = holdsFileBack(code)
-    ? say`The file waits. All others are read.`
-    : say`These readings are set aside. All others are stored.`;
+    ? say`This file is not read until you decide. All other files are read.`
+    : say`These readings are not stored. All others are.`;
   const what = series === null ? why : say`Check "${series}". ${sentenceOf(why)}`;
   const consequence = isStored ? say`The readings are stored, but may be wrong or incomplete.` : unstored;
   return new AppError('SOURCE_QUESTION', { what, consequence, remedy: step }, { data: { problem: code, series, example } });

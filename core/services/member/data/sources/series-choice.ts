@@ -49,7 +49,10 @@ export function answersTo(problems: readonly ProblemView[], { series, code, answ
     .filter((problem) => answer !== 'replace' || problem.code === 'same-stretch');
   const open = fitting.filter(({ isOpen }) => isOpen);
   if (fitting.length === 0)
-    throw choiceInvalid(say`The source has no question that this answer fits.`, say`Look at the source's problems and their steps.`);
+    throw choiceInvalid(
+      say`The source has no question that this answer fits.`,
+      say`Look at the source's problems. Each one says what you can do.`,
+    );
   return [...Map.groupBy(open.length > 0 ? open : fitting, (problem) => problem.code)].flatMap(([code, group]) =>
     // A full list stands for more series than it shows. A split of all would rename the right ones too.
     answer === 'keep' && group.length >= PROBLEMS_PER_REASON_MAX
@@ -94,7 +97,7 @@ export async function withContinuation(
   requireUnsold(source, from);
   if (from === series || others.some((other) => other.from === from || other.from === series || other.series === from))
     throw choiceInvalid(
-      say`A series cannot continue itself, or be part of two continuations.`,
+      say`A series cannot take over its own readings, and it can replace or be replaced by only one other series.`,
       say`Choose another series, or undo the other continuation.`,
     );
   if (target && sender && (target.kind !== sender.kind || (target.unit !== null && !isOneUnit(target.unit, sender.unit))))
@@ -116,13 +119,13 @@ function without<Entry extends { readonly series: string | null }>(entries: read
 function requireUnsold(source: StoredSource, series: string): void {
   if (soldOf(source).some((column) => column.series === series))
     throw new AppError('SERIES_IN_USE', {
-      what: say`A feed sells the series "${series}".`,
+      what: say`A feed uses the series "${series}".`,
       consequence: 'Nothing was changed.',
       remedy: 'End that feed first.',
     });
   if (source.uses.some(({ sold }) => sold === undefined))
     throw new AppError('SERIES_IN_USE', {
-      what: 'A feed of this source has not run since the update, and may sell this series.',
+      what: 'A feed of this source has not run since the update, and may use this series.',
       consequence: 'Nothing was changed.',
       remedy: 'Start the app or "vouchsafe run", and try again.',
     });

@@ -104,7 +104,10 @@ async function machineWith(
 ): Promise<StoredMachine> {
   const { connectionId, access: given, historyFromMs = before.historyFromMs, rebirth = before.rebirth } = change;
   if (connectionId !== undefined && given !== undefined)
-    throw choiceInvalid(say`A tested connection brings its own login.`, say`Give only one of them.`);
+    throw choiceInvalid(
+      say`The connection that you tested already has a login, so you cannot give another one.`,
+      say`Give only one of them.`,
+    );
 
   const from = connectionId === undefined ? before : connections.tested(connectionId, address);
   const timeField = change.timeField === null ? undefined : (change.timeField ?? from.timeField);

@@ -39,7 +39,7 @@ export function describeEncryption(facts: TradeFacts): StepReport {
 export function describeRecord(facts: TradeFacts): StepReport {
   const event = facts.events.recorded;
   if (event === undefined) return notRecorded(facts);
-  const summary = say`The owner signed and recorded a hash that fixes every reading, but reveals none.`;
+  const summary = say`The owner signed and recorded a hash (a fingerprint) of the data. It reveals no reading, but any later change of a reading would be detected.`;
   const details = [
     valueDetail(say`Owner's pseudonym`, event.args.owner),
     valueDetail(

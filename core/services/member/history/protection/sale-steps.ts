@@ -105,7 +105,7 @@ export function describePayment(facts: TradeFacts): StepReport {
   const { bought, ended } = events;
   if (bought === undefined && ended === undefined) return notRecorded(facts);
   if (bought === undefined)
-    return { state: 'skipped', summary: say`The offer ended without a sale, so the buyer paid nothing.`, event: ended };
+    return { state: 'skipped', summary: say`The offer ended without being accepted, so it cost the buyer nothing.`, event: ended };
 
   const details = [textDetail(say`Accepted by the buyer`, say`${new Date(1000 * bought.block.seconds)}, in block ${bought.block.number}`)];
   if (!isFree(offer.price)) details.push(textDetail(say`Price in coins`, say`${{ decimal: roundedCoins(offer.price) }}`));

@@ -78,10 +78,12 @@ function limitsOfProof(facts: TradeFacts): Sentence[] {
   else if (hasUnprovedConditions(facts))
     limits.push(say`Some of the conditions are only checked against the readings on delivery, because the proofs do not cover them.`);
   if (sealedBy !== null)
-    limits.push(say`The proof covers only the public conditions. By default, a sealed share proves only that the data has a time.`);
+    limits.push(say`The proof covers only the public conditions. By default, a sealed share proves only that the data has timestamps.`);
   const possibleMarkets = market === undefined ? network.markets : [market];
   if (version === 1 || possibleMarkets.every(({ ceremony }) => ceremony === undefined))
-    limits.push(say`The keys for proofs had no ceremony, so the creator of the network could forge a proof.`);
+    limits.push(
+      say`The keys for proofs were made by the network's creator alone, and not jointly in a ceremony. The creator could therefore forge the proof of this trade. This does not affect the encryption.`,
+    );
   return limits;
 }
 

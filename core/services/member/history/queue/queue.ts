@@ -45,7 +45,7 @@ function notQueued(): AppError {
 
 function notCancellable(): AppError {
   return new AppError('QUEUE_NOT_CANCELLABLE', {
-    what: 'This step is signed or on its way, or a queued offer needs it.',
+    what: 'This step is already being sent, or another offer in the queue depends on it.',
     consequence: 'Nothing was cancelled.',
     remedy:
       'If an offer needs it, cancel that offer. Otherwise wait until it is sent. You can then take back an offer, or end a request, share or listing.',

@@ -27,7 +27,10 @@ export const unknown = delivery(
 );
 export const failed = (why: LocalizedText, remedy?: LocalizedText) => delivery('blocked', 'error', why, remedy);
 export const takenByOther = delivery('blocked', 'other-partner', otherPartner.why, otherPartner.remedy);
-export const refunded = failed(say`The purchase was refunded, so no data has arrived.`, say`Ask the owner to share the data again.`);
+export const refunded = failed(
+  say`The delivery failed, so no data has arrived. If the share has a price, it was refunded.`,
+  say`Ask the owner to share the data again.`,
+);
 
 /** For a partner whose subscription has ended by itself. */
 export function endOfFeed({ isOwnerRevoked, hasLastPeriod }: { isOwnerRevoked: boolean; hasLastPeriod: boolean }): ShareDeliveryView {
@@ -80,14 +83,14 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
 
   if (facts.hasDelivered && overdueSinceMs === null) return flowing;
   if (offer !== null) {
-    const why = say`The data is on offer, and waits for your partner.`;
+    const why = say`The data is ready, but your partner has not fetched it yet.`;
     return delivery(overdueSinceMs === null ? 'waiting' : 'blocked', 'partner', why, say`Your partner must keep Vouchsafe running.`);
   }
   if (overdueSinceMs !== null) {
     const why = say`No delivery has arrived since ${new Date(overdueSinceMs)}.`;
     return delivery('blocked', 'overdue', why, say`Check that the feed is running and gets readings.`);
   }
-  const why = facts.isFeed ? say`The first delivery follows the end of a period.` : say`The data has not been offered yet.`;
+  const why = facts.isFeed ? say`The first data is sent when a period has ended.` : say`The data has not been offered yet.`;
   return delivery('waiting', 'owner', why, keepRunning);
 }
 
@@ -127,7 +130,7 @@ export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages)
     return delivery('blocked', health.cause === 'overdue' ? 'overdue' : 'error', health.why, health.remedy);
   if (offer !== null) return delivery('waiting', 'partner', say`The owner has offered the data.`, keepRunning);
   const why = health
-    ? say`The owner has confirmed you. The first delivery follows the end of a period.`
+    ? say`The owner has confirmed you. The first data is sent when a period has ended.`
     : say`The owner has confirmed you, and has not offered the data yet.`;
   return delivery('waiting', 'owner', why, say`If this lasts, ask the owner to keep Vouchsafe running and to look at the share.`);
 }

@@ -10,7 +10,7 @@ export function requireAdmissionFits({ network }: LocalHome, { admission }: Invi
   if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;
   throw shareError(
     'ADMISSION_OTHER_NETWORK',
-    say`The admission comes from no company of the network "${network.name}".`,
+    say`The invitation to join was not issued by a company that runs the network "${network.name}".`,
     say`Ask an operator of that network for an invitation.`,
   );
 }

@@ -8,7 +8,7 @@ export function unsealedReaders(price: string): ShareReadersView {
   const text =
     price === '0'
       ? say`This share is not sealed, so the operator of the network can read it.`
-      : say`A share with a price is not sealed, because the judges must be able to check it. The operator of the network can read it.`;
+      : say`A share with a price is not sealed, because the data must be checked if the buyer does not confirm it. The operator of the network can read it.`;
   return { level: 'operator', text };
 }
 
@@ -39,13 +39,13 @@ export function sealedReaders(audience: Audience, side: 'owner' | 'partner', oth
     case 'others-vouched':
       return {
         level: 'vouched',
-        text: say`This share is sealed. The authorities vouch for another partner of this feed, who was confirmed by name.`,
+        text: say`This share is sealed. Another partner of this feed was confirmed by name instead of by code, so you rely on the network's authorities for that partner's identity.`,
       };
     case 'vouched': {
       const text =
         side === 'owner'
-          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner.`
-          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you.`;
+          ? say`This share is sealed. You confirmed ${other} by name instead of by code, so you rely on the network's authorities for your partner's identity.`
+          : say`This share is sealed. You were confirmed by name instead of by code, so the owner relies on the network's authorities for your identity.`;
       return { level: 'vouched', text };
     }
     case 'unconfirmed': {

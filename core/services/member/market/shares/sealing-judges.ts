@@ -14,13 +14,13 @@ export async function requireSealingJudges(participant: TradingHome, market: Hex
   const { isMajority, needsUpdate, outdated } = await judgesKnowing(await participant.pkg.current(), [SEALED_RULE], market);
   if (needsUpdate)
     throw new AppError('SHARE_NEEDS_UPDATE', {
-      what: say`The network needs an update for sealed shares. These authorities do not know them: ${outdated.join(', ')}.`,
+      what: say`The network needs an update for sealed shares. These authorities do not support them: ${outdated.join(', ')}.`,
       consequence: 'Nothing was offered.',
       remedy: 'Ask the operator to update the network. Or choose an unsealed share (--unsealed), which the operator can read.',
     });
   if (when === 'now' && !isMajority)
     throw new AppError('JUDGES_CANNOT_CHECK', {
-      what: 'Too few authorities answer, so it is unknown whether they know sealed shares.',
+      what: 'Too few authorities answer, so it is unknown whether they support sealed shares.',
       consequence: 'Nothing was offered.',
       remedy: 'The share goes on by itself when they answer. If this lasts, tell the operator of the network.',
     });

@@ -86,7 +86,9 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     const report = await storedReport(participant);
     if (report === undefined) return null;
     if (report.notice === 'due') {
-      this.#notify(say`Vouchsafe repeats what the network has lost. The app and "vouchsafe network reconcile" show what is left for you.`);
+      this.#notify(
+        say`Vouchsafe resends the records that the network has lost. The app and "vouchsafe network reconcile" show what you still need to do yourself.`,
+      );
       await this.#change((stored) => ({ ...stored, notice: 'sent' }));
     }
     await this.#repeat(report, caller);
@@ -106,7 +108,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     const { participant } = this.#member;
     if (participant.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
     const { text } = this.#olderFile ?? (await networkIn(participant.home));
-    if (!isSameCode(code, networkFileCode(text))) throw olderFileRefused(say`The network's file has another code.`);
+    if (!isSameCode(code, networkFileCode(text))) throw olderFileRefused(say`The code that you entered does not match the network's file.`);
     if (this.#olderFile === undefined) return;
     await participant.replaceNetworkFile(text);
     this.#reopen();

@@ -32,7 +32,7 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
   const { chainId, market } = tradeTools(participant, {}, request.market).place;
   const buyer = keys.account.address;
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
-  if (salt === null) throw notRestorable(say`The salt of the request was not found on the chain.`);
+  if (salt === null) throw notRestorable(say`The random value (salt) needed to restore this request was not found on the chain.`);
 
   const { price, deadline, exclusiveUntil, everyReading } = request;
   await documents.save(name, {

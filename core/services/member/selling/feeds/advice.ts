@@ -79,7 +79,7 @@ function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layou
   const rows = every === null ? rawRows : Math.min(changing === undefined ? rawRows : Infinity, periodMs / every.ms);
   const cells = rows * (columns.length + 1);
 
-  if (cells > CELLS_MAX) return say`A period would have about ${cells} cells, and can be sold with at most ${CELLS_MAX}.`;
+  if (cells > CELLS_MAX) return say`A period would have about ${cells} cells, but a delivery can have at most ${CELLS_MAX}.`;
   if (every !== null) return null;
   if (changing !== undefined) return onlyChanges(changing);
   if (fastest.intervalMs === null || rows <= SPLIT_RATIO * cycles) return null;
@@ -115,12 +115,15 @@ export function planWarnings(promise: FeedPromise, layout: Layout, price: string
   if (!isPromised && promise.minRows === 1 && price !== '0')
     warnings.push(say`The feed promises no completeness, so a period with a single row is sold at the full price.`);
   if (isPromised && shortestPeriodMs(layout) < periodMs)
-    warnings.push(say`The promise fits the short day on which the clocks go forward. Other days may lack their further hours too.`);
+    warnings.push(
+      say`The promised completeness is based on the shorter day on which summer time begins. On other days, the extra time can be missing without breaking the promise.`,
+    );
 
   const counted = promise.coverage === null ? columns : countedColumns(promise, columns);
   const others = columns.filter((column) => !counted.includes(column) && column.series !== null).map(({ title }) => `"${title}"`);
   const names = [...others.slice(0, NAMES_SHOWN), ...(others.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
-  if (others.length > 0) warnings.push(say`Coverage can be promised for seven columns of numbers. It is only shown for ${names}.`);
+  if (others.length > 0)
+    warnings.push(say`You can promise completeness for at most seven number columns. For ${names}, it is shown but not promised.`);
 
   const readings = Math.round(rates.reduce((sum, rate) => sum + periodMs * readingsPerMs(rate), 0));
   if (readings > READINGS_MAX)

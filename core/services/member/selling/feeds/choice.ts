@@ -68,7 +68,7 @@ export function columnsOf(
     if (columns.some((column) => column.series === series)) throw invalidChoice(say`The series "${series}" is chosen twice.`);
 
     if (kind === 'text' && take !== undefined && take !== 'last')
-      throw invalidChoice(say`The series "${series}" holds texts, so an interval keeps its last one.`);
+      throw invalidChoice(say`The series "${series}" holds texts, which cannot be averaged, so each interval gets its last text.`);
     columns.push({ series, title, unit, kind, ...(take && { take }) });
   }
   return columns;
@@ -85,7 +85,9 @@ export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice
   if (zone !== null && periodSeconds !== DAY_SECONDS)
     throw invalidChoice('Only periods of a day can follow a time zone. Shorter periods count from midnight UTC.');
   if (every !== undefined && !isRowLength(every.ms, periodSeconds, zone))
-    throw invalidChoice('The interval of the rows must divide the period. With a time zone, it must divide an hour.');
+    throw invalidChoice(
+      'A period must be a whole multiple of the interval between rows. With a time zone, an hour must be a whole multiple of it.',
+    );
   return { periodSeconds, zone, every: every ?? null };
 }
 
@@ -105,7 +107,11 @@ export function checkDeadline(choice: FeedChoice, cadence: Cadence, firstPeriod:
   const { recordWithinSeconds } = choice;
   if (recordWithinSeconds === undefined) return;
   if (recordWithinSeconds > RECORD_WITHIN_SECONDS_MAX) throw invalidChoice('The deadline can be at most 7 days after the end of a period.');
-  requireTimeToRecord(recordWithinSeconds, feedSettings.parse(choice), say`Choose a later deadline, or a shorter grace or wait.`);
+  requireTimeToRecord(
+    recordWithinSeconds,
+    feedSettings.parse(choice),
+    say`Choose a later deadline, or shorten the time that the feed waits for late readings.`,
+  );
   if (deadlineMs({ cadence, recordWithinSeconds }, firstPeriod) < nowMs)
     throw invalidChoice('The deadline of the first period has passed.', say`Begin with a later period.`);
 }
@@ -114,7 +120,7 @@ export function requireTimeToRecord(recordWithinSeconds: number | undefined, set
   const leastSeconds = settings.graceSeconds + settings.waitSeconds + RECORDING_SECONDS;
   if (recordWithinSeconds === undefined || recordWithinSeconds >= leastSeconds) return;
   throw invalidChoice(
-    say`The deadline must be at least ${intervalText(1000 * leastSeconds)} after the end of a period: the grace, the wait and ten minutes.`,
+    say`The deadline must be at least ${intervalText(1000 * leastSeconds)} after the end of a period, because the feed first waits for late readings and then allows ten minutes for recording.`,
     remedy,
   );
 }

@@ -62,7 +62,7 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
     const { title, take } = column;
     const role = column.series === null ? 'measurement' : (roles[place] ?? 'measurement');
     if (take !== undefined && every === null)
-      throw invalidChoice(say`The column "${title}" has a rule for intervals, but the rows are the readings themselves.`);
+      throw invalidChoice(say`You chose how to combine the readings of the column "${title}", but no interval to combine them over.`);
     if (every === null || column.kind === 'text') return column;
 
     const ruled = { ...column, take: take ?? every.take };
@@ -84,7 +84,10 @@ export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['eve
   return rolesByName(columns).flatMap((role, place) => {
     const { title, take } = columns[place] as FeedColumn;
     if (role === 'measurement' || take !== undefined) return [];
-    return listed([meanWarning(title, role), say`A column keeps its rule, so another rule needs a new feed.`], ' ');
+    return listed(
+      [meanWarning(title, role), say`You cannot change later how a column's readings are combined. That would need a new feed.`],
+      ' ',
+    );
   });
 }
 

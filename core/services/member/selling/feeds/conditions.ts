@@ -27,7 +27,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
   const { between, minRows, coverage, maxGapSeconds } = promise;
   const { columns, cadence, rates } = layout;
   const rowsMax = cadence.every === null ? Infinity : (1000 * cadence.periodSeconds) / cadence.every.ms;
-  if (minRows > rowsMax) throw invalidChoice(say`A period has at most ${rowsMax} rows, so none could be sold.`);
+  if (minRows > rowsMax) throw invalidChoice(say`A period has at most ${rowsMax} rows, so no period could meet this promise.`);
   const ranges = rangesOf(between, columns);
   const gap = maxGapSeconds === null ? [] : gapClaims(maxGapSeconds, layout);
 
@@ -87,7 +87,7 @@ function gapClaims(seconds: number, layout: Layout): Claim[] {
   const changing = columns.find((_, place) => rates[place]?.reportsChanges);
   if (rowMs === null && changing !== undefined) throw needsInterval(onlyChanges(changing));
   if (rowMs !== null && 1000 * seconds < rowMs)
-    throw invalidChoice(say`The rows are ${rowMs / 1000} s apart, so no period could be sold.`, say`Allow a longer gap.`);
+    throw invalidChoice(say`The rows are ${rowMs / 1000} s apart, so no period could meet this promise.`, say`Allow a longer gap.`);
   const span = shortestPeriodMs(layout) / 1000 - seconds;
   if (span <= 0) throw invalidChoice('The longest gap must be shorter than a period.');
   return [

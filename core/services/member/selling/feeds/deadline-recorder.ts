@@ -109,7 +109,7 @@ export class Recorder {
     this.#member.host.notify('notice', {
       about: { kind: 'feed', id: name, side: 'owner' },
       title: say`The feed "${name}" has missed a deadline`,
-      body: listed([say`Periods that were not recorded in time are not for sale. The first one began at ${start}.`, deadlineRemedy], ' '),
+      body: listed([say`Periods that were not recorded in time are not sent. The first one began at ${start}.`, deadlineRemedy], ' '),
     });
   }
 }

@@ -269,14 +269,17 @@ export class OpenFeeds implements Feature<Operation> {
     const { newName: name = before.title } = request;
     const settings = mapFeedSettings((_, setting) => request[setting] ?? settingsOf(stored)[setting]);
     const { keepDays } = settings;
-    requireTimeToRecord(stored.recordWithinSeconds, settings, say`Choose a shorter grace or wait.`);
+    requireTimeToRecord(stored.recordWithinSeconds, settings, say`Shorten the time that the feed waits for late readings.`);
     if (request.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
     if (keepDays > stored.keepDays) await this.#checkRoom({ ...stored, keepDays }, before.rows, stored.listingId);
 
     const journal = await sources.journalOf(stored.source);
     const { template, gapWaitSeconds } = request;
     if (gapWaitSeconds !== undefined && !stored.unpromised)
-      throw invalidChoice(say`Only a feed without conditions has a wait for missing readings.`, say`Leave that setting out.`);
+      throw invalidChoice(
+        say`You can set a waiting time for missing readings only for a feed without conditions.`,
+        say`Leave that setting out.`,
+      );
     const followed = { ...stored, ...(template && { template }), ...(gapWaitSeconds !== undefined && { unpromised: { gapWaitSeconds } }) };
     const columns = addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, addColumns) : stored.columns;
     const revised = { ...followed, ...storedSettings(settings), name, columns: requireFitInOffers(columns) };
@@ -324,5 +327,5 @@ function footprintOfPlan(source: string, { columns, cadence, firstPeriod }: Plan
 
 export function requireUnended(stored: StoredFeed): StoredFeed {
   if (stored.state !== 'ended') return stored;
-  throw feedError('FEED_ENDED', say`The feed "${stored.name}" has ended.`, say`To sell these series again, add a new feed.`);
+  throw feedError('FEED_ENDED', say`The feed "${stored.name}" has ended.`, say`To send these series again, add a new feed.`);
 }

@@ -35,8 +35,8 @@ const CELLS_READ = 500_000;
 const RISING_PERIODS = 6;
 
 const deadlineWarnings = [
-  say`A period that misses its deadline is never sold. A pause, an outage, or an app that stops while it is locked can cause that.`,
-  say`For a warranty, promise no ranges, because periods outside them are never sold. Also keep the periods for enough days.`,
+  say`A period that misses its deadline is never sent. A pause, an outage, or an app that stops while it is locked can cause that.`,
+  say`If the data serves as evidence for a warranty, do not promise ranges, because a period with a value outside them is never sent. Also keep the periods for enough days.`,
 ];
 
 type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'unpromised'>;
@@ -132,19 +132,26 @@ function columnExamples(columns: readonly FeedColumn[], known: readonly SeriesSu
 
 function withholdingNotes(hasRange: boolean, unpromised: Shape['unpromised']): LocalizedText[] {
   if (hasRange)
-    return [say`A promised range withholds each period in which a value leaves it, such as the hour in which a machine overheats.`];
+    return [
+      say`If you promise a range, a period with a value outside that range is not sent. For example, the hour in which a machine overheats would be missing.`,
+    ];
   if (unpromised === undefined) return [];
   const wait = intervalText(1000 * unpromised.gapWaitSeconds);
   return [
-    say`Every period with a reading leaves, also one outside the template's ranges.`,
-    ...(unpromised.gapWaitSeconds > 0 ? [say`A period that only lacks readings waits for them until ${wait} after its end.`] : []),
+    say`Every period that has readings is sent, even if a value is outside the expected range.`,
+    ...(unpromised.gapWaitSeconds > 0
+      ? [say`If readings are missing, Vouchsafe waits up to ${wait} after the end of a period before it sends that period.`]
+      : []),
   ];
 }
 
 /** @throws AppError `FEED_INVALID` */
 export function requireFitInOffers(columns: FeedColumn[]): FeedColumn[] {
   if (fitsInOffers(columns)) return columns;
-  throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
+  throw invalidChoice(
+    "The feed has too many columns, because the list of their units does not fit into a delivery's description.",
+    say`Choose fewer series.`,
+  );
 }
 
 async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number, choice: FeedChoice) {

@@ -30,7 +30,7 @@ export async function revisedConditions(
   if ([between[0], dropRanges[0], change.minRows, change.coverage, change.maxGapSeconds].every((value) => value === undefined))
     return { conditions, ...(sampling && { sampling }) };
   if (feed.unpromised)
-    throw invalidChoice(say`This feed promises no conditions, so that every period leaves.`, say`For conditions, add another feed.`);
+    throw invalidChoice(say`This feed sends every period, so it cannot have conditions.`, say`For conditions, add another feed.`);
 
   const measured = await measureRates(journal, feed.columns, await journal.series());
   // The promised rate stays unless the owner changes the coverage, because the machine may be slow today. A restored home has no readings.

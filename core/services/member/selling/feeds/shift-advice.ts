@@ -35,10 +35,10 @@ export function shiftAdvice(
       fits({ periodSeconds: seconds, zone: null }),
   );
   const periodSeconds = fitting.findLast((seconds) => seconds <= cadence.periodSeconds) ?? fitting[0] ?? null;
-  const problem = say`A shift's first or last period lies partly outside the working hours. It misses the promised completeness, and is not sold.`;
+  const problem = say`A shift's first or last period lies partly outside the working hours. That period has fewer readings than you promise, so it is not sent.`;
   const remedy =
     periodSeconds === null
-      ? say`No length of period fits these hours. To sell such periods, promise less completeness.`
+      ? say`No length of period fits these hours. To send such periods, promise less completeness.`
       : say`A feed with periods of ${periodSeconds / 60} minutes fits these hours.`;
   return { warnings: [listed([problem, remedy], ' ')], periodSeconds };
 }

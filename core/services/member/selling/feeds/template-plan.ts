@@ -44,7 +44,7 @@ export function templatedColumns(
 
     if (wanted?.title !== title && template.columns.some((column) => column.title === title))
       throw invalidChoice(
-        say`The column "${title}" has its series already, or cannot get its position in the template.`,
+        say`The column "${title}" already has a series, or cannot be added at the position that it has in the template.`,
         say`To change that, add a new feed.`,
       );
     const found = byName.get(choice.series ?? '');
@@ -78,7 +78,11 @@ function matchedColumn(template: Template, wanted: TemplateColumn, series: Serie
       say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`,
       say`Check the unit, and confirm it.`,
     );
-  if (match.fit === 'difference') throw invalidChoice(differenceQuestion(series.name), say`Say which it is (--difference).`);
+  if (match.fit === 'difference')
+    throw invalidChoice(
+      differenceQuestion(series.name),
+      say`Say whether the values are temperatures or temperature differences (--difference).`,
+    );
   return { ...absentColumn(template, wanted), series: series.name, ...(match.fit === 'converts' && { converted: match.conversion }) };
 }
 

@@ -89,7 +89,7 @@ export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Pr
         : (view.reason ?? say`This period has not closed yet.`),
     'no-data': view.reason ?? say`The source has sent no readings for this period.`,
     'off-hours': say`This period lies outside the feed's working hours.`,
-    waiting: say`This period meets the conditions, but no subscriber has paid for it.`,
+    waiting: say`This period meets the conditions, but no subscriber has received it.`,
     outside: view.reason,
     overdue: view.reason,
     sold: null,

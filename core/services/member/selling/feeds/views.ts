@@ -25,7 +25,7 @@ import { gapWaitEndMs, maxPeriods, settingsOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { misfitWarnings } from './template-plan.ts';
 
-const skippedText = say`You have chosen that this paused period never leaves.`;
+const skippedText = say`The feed was paused during this period, and you chose not to send it.`;
 
 export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
@@ -101,7 +101,7 @@ export async function periodViews(
     const facts = { sales, isClosed: known !== undefined, isOutside: miss !== null, timing: timings.get(period) };
     const state = periodState(feed, period, nowMs, facts);
     const why =
-      state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not for sale.` : miss;
+      state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not sent.` : miss;
     const reason = state === 'open' ? awaitedText(feed, period) : state === 'no-data' && feed.isSkipped(period) ? skippedText : why;
     return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
@@ -110,7 +110,7 @@ export async function periodViews(
 
 function awaitedText({ stored, open }: Feed, period: number): Sentence | null {
   if (!open.isAwaiting(period) || stored.state !== 'running') return null;
-  return say`This period lacks readings. It waits for them until ${new Date(gapWaitEndMs(stored, period))}, and then leaves.`;
+  return say`Some readings of this period are missing. Vouchsafe waits for them until ${new Date(gapWaitEndMs(stored, period))}, and then sends the period.`;
 }
 
 /** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */

@@ -191,7 +191,10 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
   if (before?.ended || (before?.version ?? 0) >= VERSIONS_MAX - 1)
     throw invalidListing(say`This listing has ended, or has too many versions.`, say`Make a new listing.`);
   if (draft.sealedData && draft.price !== '0')
-    throw invalidListing(say`Sealed shares are free, because no judge can check them.`, say`Share the data again with a price.`);
+    throw invalidListing(
+      say`A sealed share cannot have a price, because the operator could not check its data in a dispute.`,
+      say`Share the data again with a price.`,
+    );
   const listing = isValid(draft) ? listingIn(JSON.stringify(draft)) : null;
   if (listing === null)
     throw invalidListing(

@@ -9,7 +9,7 @@ import type { SharePlanView } from '../../../../operations/shares.ts';
 export function outdatedError(what: Sentence): AppError {
   return new AppError('QUEUE_OUTDATED', {
     what,
-    consequence: 'Vouchsafe does not send it, because you may want something else now.',
+    consequence: 'Vouchsafe has not sent this queued step, because it may not be what you want any more.',
     remedy: 'Remove it from the queue. If you still want it, share or list the data again.',
   });
 }

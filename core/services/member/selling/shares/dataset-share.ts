@@ -30,7 +30,10 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   const { participant } = member;
   const { fromMs = null, untilMs = null, price = '0', original = false, ranges = false } = choice;
   if (original && (fromMs ?? untilMs ?? choice.columns) !== undefined)
-    throw shareError('SHARE_INVALID', say`The original file holds all readings, so it cannot go with chosen times or columns.`);
+    throw shareError(
+      'SHARE_INVALID',
+      say`The original file holds all readings, so you cannot include it when you share only some times or columns.`,
+    );
 
   const sourceId = choice.datasetId as Hex;
   const source = await requireDataset(participant, sourceId);

@@ -69,13 +69,13 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
-      say`A feed is sealed or unsealed for good. Your partner gets the feed "${name}", which has the same series as "${listed.title}".`,
+      say`An existing feed cannot switch between sealed and unsealed. Your partner therefore gets the feed "${name}", which has the same series as "${listed.title}".`,
     );
   if (listed !== undefined && !listed.partnersOnly)
     warnings.push(
       template
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
-        : say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
+        : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
   if (joined?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
@@ -124,9 +124,15 @@ function requireTemplateOptions(choice: ShareChoice): void {
   const { template, unpromised, series } = choice;
   const has = (...values: unknown[]) => values.some((value) => value !== undefined);
   if (template !== undefined && (series === undefined || has(choice.periodSeconds, choice.every)))
-    throw shareError('SHARE_INVALID', say`A template needs a choice of series, and decides the period and the rows.`);
+    throw shareError(
+      'SHARE_INVALID',
+      say`With a template, you must choose the series. You cannot choose the period or the rows, because the template sets them.`,
+    );
   if (unpromised ? template === undefined || !wantsSeal(choice) : has(choice.gapWaitSeconds))
-    throw shareError('SHARE_INVALID', say`Only a free, sealed share with a template can do without its conditions.`);
+    throw shareError(
+      'SHARE_INVALID',
+      say`Only a free, sealed share with a template can send periods that do not meet the template's conditions.`,
+    );
 }
 
 async function planOf(feeds: OpenFeeds, choice: PlannedChoice, isSealed: boolean) {

@@ -36,5 +36,5 @@ export function plannedReaders(sealed: boolean, price: string, listing?: Listing
 /** Refuses the options of a source's share on any other. An ignored option could share more than the owner means. */
 export function requireNoSourceOptions({ template, unpromised, gapWaitSeconds, feedName, hours, terms }: ShareChoice): void {
   if ([template, unpromised, gapWaitSeconds, feedName, hours, terms].some((value) => value !== undefined))
-    throw shareError('SHARE_INVALID', say`Only the share of a source has a choice of template, name, working hours and terms of use.`);
+    throw shareError('SHARE_INVALID', say`You can choose a template, a name, working hours and terms of use only when you share a source.`);
 }

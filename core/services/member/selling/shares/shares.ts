@@ -139,9 +139,9 @@ function requireConsistent(choice: ShareChoice): void {
   if (count(choice.datasetId, choice.feed, choice.source) !== 1)
     throw shareError('SHARE_INVALID', say`A share needs one dataset, feed or source.`);
   if (choice.datasetId === undefined && count(choice.columns, choice.original, choice.ranges) > 0)
-    throw shareError('SHARE_INVALID', say`Only the share of a dataset has a choice of columns, original file and ranges.`);
+    throw shareError('SHARE_INVALID', say`You can choose columns, the original file and ranges only when you share a dataset.`);
   if (choice.source === undefined && count(choice.series, choice.periodSeconds, choice.every) > 0)
-    throw shareError('SHARE_INVALID', say`Only the share of a source has a choice of series, period and rows.`);
+    throw shareError('SHARE_INVALID', say`You can choose series, a period and rows only when you share a source.`);
 }
 
 async function ownShares(participant: LocalHome): Promise<OwnShare[]> {

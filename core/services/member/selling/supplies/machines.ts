@@ -83,7 +83,7 @@ async function pauseWarnings(context: SupplyContext, request: MachineChoice): Pr
   if (request.fromMs === undefined) return [];
   return (await earlierFeeds(context, request)).flatMap(({ state, pausedAtMs }) =>
     state === 'ended' && pausedAtMs !== undefined
-      ? say`You paused this machine at ${new Date(pausedAtMs)}, and it ended during that pause. The chosen past hours leave also if they were paused.`
+      ? say`You paused this machine at ${new Date(pausedAtMs)}, and it was ended during that pause. The earlier readings that you have now chosen are all sent, including any from the pause.`
       : [],
   );
 }
@@ -130,7 +130,10 @@ async function requireRoom(supply: Supply): Promise<void> {
   const { machines, letter } = supply.record;
   const states = await Promise.all(machines.map((machine) => supply.stateOfMachine(machine)));
   if (machines.length >= CUSTOMER_MACHINES_MAX)
-    throw invalid(say`An invitation can name at most ${CUSTOMER_MACHINES_MAX} machines.`, say`Use the name of an ended machine.`);
+    throw invalid(
+      say`An invitation can name at most ${CUSTOMER_MACHINES_MAX} machines.`,
+      say`Reuse the name of a machine that you have ended.`,
+    );
   if (states.filter((state) => state !== 'ended').length >= letter.machinesMax)
     throw invalid(say`The invitation's limit of machines is ${letter.machinesMax}.`, say`Ask the maker to raise it.`);
 }

@@ -158,7 +158,11 @@ export class Supplies implements Feature<'supply.'> {
       );
     const [funder = participant.delegate.payout] = await predecessorsIn(participant.documents);
     if (customer !== funder)
-      throw shareError('INVITATION_FALSE', say`Your member has not signed this invitation.`, say`Sign it for this delegate again.`);
+      throw shareError(
+        'INVITATION_FALSE',
+        say`The member who created this delegate has not signed this invitation.`,
+        say`Sign it for this delegate again.`,
+      );
   }
 
   async #store({ invitation, code, viaDelegate = false }: RequestOf<'supply.accept'>): Promise<Supply> {
@@ -196,8 +200,8 @@ export class Supplies implements Feature<'supply.'> {
       if (pseudonymIndex !== wanted)
         throw shareError(
           'SUPPLY_INVALID',
-          say`Your pseudonym ${wanted} has bound this invitation, but another one pays for this delegate.`,
-          say`Create a delegate for which that pseudonym pays.`,
+          say`You accepted this invitation with your pseudonym ${wanted}, but this delegate gets its coins from a different pseudonym.`,
+          say`Create a delegate that gets its coins from the pseudonym with which you accepted.`,
         );
       await supply.save({ signerIndex: pseudonymIndex });
     });

@@ -179,7 +179,10 @@ export class Supply {
     for (const machine of this.record.machines) if ((await this.stateOfMachine(machine)) !== 'ended') running.push(machine);
     if (running.length > 0)
       for (const { title } of letter.template.columns.slice(before.template.columns.length))
-        notify(say`The fleet "${fleet}" asks for the column "${title}"`, say`Nothing new leaves until you choose a series for it.`);
+        notify(
+          say`The fleet "${fleet}" asks for the column "${title}"`,
+          say`No data is sent for this column until you choose a series for it.`,
+        );
     for (const { name, shareId } of running) {
       const [earlier, cause] = [before, letter].map(({ decisions }) => decisions.find((each) => each.shareId === shareId)?.refusal);
       if (cause && cause !== earlier) notify(say`The machine ${name} cannot join "${fleet}"`, refusalTexts[cause]);

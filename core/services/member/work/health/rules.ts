@@ -165,7 +165,7 @@ export interface FeedFacts extends Demand {
 }
 
 export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Finding>> = {
-  paused: { state: 'stopped', cause: 'paused', why: say`You have paused the feed.`, remedy: say`Resume the feed to sell its periods.` },
+  paused: { state: 'stopped', cause: 'paused', why: say`You have paused the feed.`, remedy: say`Resume the feed to send data again.` },
   ended: { state: 'stopped', cause: 'ended', why: say`The feed has ended.` },
 };
 
@@ -186,7 +186,7 @@ export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
     mayWait ? null : unsoldPeriods(facts.unsold),
     facts.isOverdue ? missedDeadline : null,
   ].filter((finding) => finding !== null);
-  const why = say`Readings are arriving, and each period goes on sale when it closes.`;
+  const why = say`Readings are arriving, and each period is ready to be sent once it has ended.`;
   return worstOf(findings) ?? flow ?? ifConfirmed({ state: 'working', cause: 'flowing', why }, facts.connection);
 }
 
@@ -200,8 +200,8 @@ function sourceTrouble(feed: FeedFacts, nowMs: number): Finding | null {
 const oldReadings: Finding = {
   state: 'late',
   cause: 'old-readings',
-  why: say`The newest readings are too old for any open period, so they are not sold.`,
-  remedy: say`Check the machine's clock and time zone. If it sends with a delay, give the feed a longer grace or wait.`,
+  why: say`The newest readings belong to periods that are already closed, so they are not sent.`,
+  remedy: say`Check the machine's clock and time zone. If it sends with a delay, let the feed wait longer for late readings.`,
 };
 
 export const deadlineRemedy = say`Keep the feed running and connected, and check that the machine sends its readings without delay.`;
@@ -228,7 +228,7 @@ function silentSeries(facts: FeedFacts, nowMs: number): Finding | null {
       others.length === 0
         ? say`The series "${first}" gets no new readings.`
         : say`The series "${first}" and ${others.length} more get no new readings.`,
-    remedy: say`Check the sensor, and the questions of the source. If the series has a new name, continue it from that one.`,
+    remedy: say`Check the sensor, and whether the source has open questions. If the readings now arrive under a new name, continue the series from that name.`,
   };
 }
 
@@ -237,8 +237,8 @@ function unsoldPeriods(reasons: readonly LocalizedText[]): Finding | null {
   const reason = sentenceOf(reasons[0]);
   const remedy = say`Check the machine's readings. Missing ones can still arrive. If they are complete and right, change the feed's conditions.`;
   return reasons.length < UNSOLD_MAX
-    ? { state: 'late', cause: 'unsold', why: say`The latest period is not for sale. ${reason}`, remedy }
-    : { state: 'stopped', cause: 'unsold', why: say`Several periods in a row are not for sale. ${reason}`, remedy };
+    ? { state: 'late', cause: 'unsold', why: say`The latest period cannot be sent. ${reason}`, remedy }
+    : { state: 'stopped', cause: 'unsold', why: say`Several periods in a row cannot be sent. ${reason}`, remedy };
 }
 
 export interface SubscriptionFacts {
@@ -274,7 +274,12 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   if (facts.confirmation === 'other') return { state: 'stopped', cause: 'error', ...otherPartner };
   if (state === 'paused') {
     const remedy = say`Look at the refused period, and then resume the subscription.`;
-    return { state: 'stopped', cause: 'failed-check', why: say`A delivery failed its check. Nothing is bought until you resume.`, remedy };
+    return {
+      state: 'stopped',
+      cause: 'failed-check',
+      why: say`A delivery failed its check. No more data arrives until you resume the subscription.`,
+      remedy,
+    };
   }
   if (facts.isFeedEnded)
     return { state: 'stopped', cause: 'feed-ended', why: say`The owner has ended this feed.`, remedy: say`Stop the subscription.` };
@@ -286,8 +291,8 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   if (periods >= OVERDUE_PERIODS.late) {
     const why = say`No delivery has arrived since ${new Date(sinceMs)}.`;
     const remedy = facts.hasNewVersion
-      ? say`The feed has a new version. Periods that meet only its conditions arrive once you accept it.`
-      : say`Look at the missing periods, and ask the owner. They cost nothing, and are bought if they are offered later.`;
+      ? say`The feed has a new version with different conditions. Periods that meet only the new conditions arrive after you accept that version.`
+      : say`Look at the missing periods, and ask the owner about them. If the owner offers them later, they arrive automatically.`;
     return {
       state: periods < OVERDUE_PERIODS.stopped ? 'late' : 'stopped',
       cause: 'overdue',
@@ -302,7 +307,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
     return { state: 'late', cause: 'waiting', why: say`Only the partner whom the owner confirms gets deliveries.` };
   // An earlier subscription of the feed may have bought the latest period.
   if (deliveredMs === null || expectedPeriods(timetable, deliveredMs, nowMs, OVERDUE_PERIODS.late) >= OVERDUE_PERIODS.late)
-    return { state: 'late', cause: 'waiting', why: say`The first delivery follows the end of a period.` };
+    return { state: 'late', cause: 'waiting', why: say`The first data is sent when a period has ended.` };
   if (isOffAt(timetable.calendar, nowMs)) return offHours;
   if (!facts.hasWorked) return { state: 'late', cause: 'unknown', why: say`Vouchsafe is still checking the subscription after its start.` };
   return ifConfirmed({ state: 'working', cause: 'flowing', why: say`Deliveries are arriving.` }, facts.connection);

@@ -75,7 +75,7 @@ test('joins sellers with other units, steps, zones and columns, and says what it
     'In "seller", a space is put before',
     'The purchases have different time zones, so "time" is in UTC.',
     'Purchase 3: "time" is empty.',
-    'steps from 0.001 to 0.1 in "Room (°C)"',
+    'precisions, from 0.001 to 0.1, in "Room (°C)"',
     'Purchase 2: "Room (°C)" is converted from °F to °C',
     'Purchase 3: The values in "Room" were rounded to the nearest 1 K',
     'They may still measure different things.',

@@ -299,6 +299,8 @@ describe('refuses', () => {
   });
 
   test('a folder without tables', async () => {
-    await expect(inspectTable(folder)).rejects.toMatchObject({ text: { what: `${folder} holds no file that is named like a table.` } });
+    await expect(inspectTable(folder)).rejects.toMatchObject({
+      text: { what: `${folder} holds no file with a known extension for tables, such as .csv or .xlsx.` },
+    });
   });
 });

@@ -124,7 +124,7 @@ test('the reported release is the version of the package', () => {
 
 test.each(['abc', 'abcd', 'abcde'])('each of the companies %s may pause, unless another is offline', (names) => {
   for (const name of names) expect(scene(names).adviceFor(name)).toMatch(/^for-now/);
-  expect(scene(names, 'c').adviceFor('b')).toMatch(/^no: .*too few to make blocks/);
+  expect(scene(names, 'c').adviceFor('b')).toMatch(/^no: .*too few could vote to make new blocks/);
 });
 
 test('a lone node says when it was reached, and raises no alarm if nobody has dialled it', () => {
@@ -151,7 +151,7 @@ test('a lone node says when it was reached, and raises no alarm if nobody has di
 });
 
 test('neither of two companies may pause', () => {
-  expect(scene('ab').adviceFor('b')).toMatch(/^no: .*make blocks.*no majority.*new offers/);
+  expect(scene('ab').adviceFor('b')).toMatch(/^no: .*make new blocks.*issue keys.*new offers/);
 });
 
 test('counts the storage nodes that a reader of the catalogue needs, including a full one', () => {
@@ -170,7 +170,7 @@ test('an authority without its share does not count', () => {
   const { survey, adviceFor, codes } = scene('abcd');
   survey.authorities.set('0xc', false);
   expect(codes()).toEqual(['c share-missing']);
-  expect(adviceFor('b')).toMatch(/^no: The other working authorities/);
+  expect(adviceFor('b')).toMatch(/^no: Without your authority/);
 });
 
 test('only the founder is told that older members depend on it', () => {
@@ -192,7 +192,7 @@ test.each<CopyStatus | null>([null, { ...complete, missing: 1 }, { ...complete, 
 test('a network that does not answer gives no yes', () => {
   const { survey, adviceFor } = scene('bcde', 'bcde');
   survey.groups = [];
-  expect(adviceFor('a')).toMatch(/^no: .*make blocks.*chain endpoint/);
+  expect(adviceFor('a')).toMatch(/^no: .*make new blocks.*chain endpoint/);
 });
 
 test('shows the figures of each company, and no figure that is unknown', () => {
@@ -239,7 +239,7 @@ test.each<[Fault, string, string]>([
 ])('a company that answers with %j does not count', (fault, code, outcome) => {
   for (const names of ['abc', 'abcd']) {
     const { adviceFor, health, codes, companies } = scene(names, '', { b: fault });
-    expect(adviceFor('a')).toMatch(/^no: The other/);
+    expect(adviceFor('a')).toMatch(/^no: Without your/);
     expect(adviceFor('b')).toMatch(/^for-now/);
     expect(health()).toMatchObject({ trading: 'possible', toleratesCompanyFailure: false });
     expect(new Set(codes())).toEqual(new Set([`b ${code}`]));
@@ -253,7 +253,7 @@ test.each<[Fault, string, string]>([
 test('two companies that wait after a restore have stopped the chain, although everything answers', () => {
   const { health, adviceFor } = scene('abcd', '', { c: { cannotVote: 'restore-waiting' }, d: { cannotVote: 'restore-waiting' } });
   expect(health()).toMatchObject({ trading: 'stopped', spare: { validators: -1 } });
-  expect(adviceFor('a')).toMatch(/^no: .*make blocks/);
+  expect(adviceFor('a')).toMatch(/^no: .*make new blocks/);
 });
 
 test.each<[Fault, string, string]>([

@@ -169,7 +169,7 @@ describe('an authority', () => {
     const { asked, become } = saleIn(panel.trade);
     const ask = () => panel.member().client.datasetKey(asked.buyer, dataset.context.ownerIdentity, become('sold'));
     world.chain.onBlock = halted;
-    await expect(ask()).rejects.toThrow(/needs 3 of the 5.*says: The network records nothing at the moment/);
+    await expect(ask()).rejects.toThrow(/needs 3 of the 5.*says: The network is not recording new blocks at the moment/);
     world.chain.onBlock = () => become('no-verdict');
     expect(await codeOf(ask())).toBe('PKG_OFFER_NOT_YOURS');
   });
@@ -209,7 +209,7 @@ test('a service gives its reason if neither a block nor the index arrives', asyn
   world.chain.onBlock = never;
   const reader = serviceChainReader({ network: paperNetwork, isJoining: async () => false, read: never } as unknown as ChainIndex);
   await Promise.all([
-    expect(world.chain.freshness.recentBlock()).rejects.toThrow('records nothing'),
+    expect(world.chain.freshness.recentBlock()).rejects.toThrow('is not recording new blocks'),
     expect(reader.entity(dataset.record.owner)).rejects.toThrow('still reading'),
     vi.runAllTimersAsync(),
   ]);

@@ -69,7 +69,7 @@ describe('the file', () => {
     const text = fleetInvitationText({ ...invitation, admission });
     expect(readFleetInvitation(text)).toMatchObject({ ...names, template, admission });
     expect(readJoiningFile(text)).toMatchObject({ kind: 'fleet', ...names, admission });
-    expect(() => readInvitation(text)).toThrow('holds no share');
+    expect(() => readInvitation(text)).toThrow('does not share any data');
   });
 
   test.each([

@@ -262,8 +262,8 @@ test('even a stopped subscription warns once for each reason that keeps periods 
   const gaps = new Map(['Deleted.', null, 'Expired.', 'Deleted.'].entries());
   const snapshot = { ...stopped(on(1, [0, 28])), refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps };
   expect([...warningsOf(snapshot).values()].map(english)).toEqual([
-    'Your table lacks 2 of the paid periods. Deleted.',
-    'Your table lacks 1 of the paid periods. Expired.',
+    'Your table lacks 2 of the delivered periods. Deleted.',
+    'Your table lacks 1 of the delivered periods. Expired.',
   ]);
 });
 

@@ -53,7 +53,7 @@ describe('the order of dates', () => {
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
     expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
       count: 1,
-      error: waits('another order'),
+      error: waits('a different order'),
     });
     const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(2, 27), day(3, 4), day(4, 4)] } });

@@ -118,7 +118,7 @@ test('a file waits if its dates would be read in another order than those of the
   await later(watched);
   await write('b.csv', '04/03/2026 08:00,3\n04/04/2026 08:00,4\n');
   expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
-  expect(reasonOf(watched)).toContain('another order of day and month');
+  expect(reasonOf(watched)).toContain('day and month seem to be in a different order');
   await savePreset(documents, { ...preset, answers: { dateOrder: 'day-first' } });
   await later(watched);
   expect(published).toEqual(['a', 'b']);

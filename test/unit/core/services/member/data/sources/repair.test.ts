@@ -31,7 +31,7 @@ test('a series is reset only while no feed sells it, and can be continued from a
   const continueFrom = (from: string) => scene.call('source.continueSeries', { name, series, from });
   await expect(continueFrom('tank.state')).rejects.toThrow('another type');
   await expect(continueFrom('tank.hight')).rejects.toThrow('no series "tank.hight". Nearest names: "tank.height"');
-  await expect(continueFrom(series)).rejects.toThrow('itself');
+  await expect(continueFrom(series)).rejects.toThrow('its own readings');
   await continueFrom('tank.height');
   // A refused change leaves the listener running.
   await expect(scene.call('source.change', { name, url: 'mqtt://127.0.0.1:1' })).rejects.toThrow('another kind');

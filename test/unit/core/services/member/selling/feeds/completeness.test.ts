@@ -97,7 +97,7 @@ test('measures every column, and says which promises are proved', async () => {
   expect(columns.filter(({ coverageProof }) => coverageProof !== 'proved')).toMatchObject([{ title: 'g', coverage: 100, gaps: 0 }]);
   expect(columns.filter(({ gapProof }) => gapProof !== 'none')).toMatchObject([{ title: 'time', gapProof: 'proved' }]);
   expect(columns[8]).toMatchObject({ values: 269, expected: 450, gaps: 1, longestGapFromMs: START_MS + 98_000 });
-  expect(warnings(await plan(machine, choice))).toContain('only shown for "g"');
+  expect(warnings(await plan(machine, choice))).toContain('For "g", it is shown but not promised');
   expect((await firstCoverage({ a: hour }, { ...complete, checkOnDelivery: true }))[1]?.coverageProof).toBe('on-delivery');
   expect((await firstCoverage({ a: hour }, {}))[0]).toMatchObject({ coverageProof: 'none', gapProof: 'none' });
 });
@@ -117,7 +117,7 @@ test('the promise for a day in a zone fits its shortest day', async () => {
   const daily = (zone: string) => plan({ a: cycles(60, 60_000) }, { coverage: 100, periodSeconds: 86_400, zone });
   const berlin = await daily('Europe/Berlin');
   expect(berlin.view.conditions.slots[0]?.claims).toEqual([{ fact: 'values', atLeast: '1380' }]);
-  expect(warnings(berlin)).toContain('short day');
+  expect(warnings(berlin)).toContain('shorter day');
   expect(warnings(await daily('Asia/Tokyo'))).toBe('');
 });
 

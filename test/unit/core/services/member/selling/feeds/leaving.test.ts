@@ -80,8 +80,8 @@ test('a promised feed withholds such periods, and its plan says so', async () =>
   expect(view.periods).toMatchObject([{ state: 'outside', coverage: 100 }]);
   expect(view.notes.map((note) => english(note))).toEqual([
     '"Temperature" is converted from °F to °C. For example, 68.5 °F becomes 20.2778 °C.',
-    '"Strokes" has no series, and stays empty.',
-    expect.stringContaining('A promised range withholds'),
+    'No series is chosen for the column "Strokes", so it stays empty.',
+    expect.stringContaining('a value outside that range is not sent'),
   ]);
   const coarse = await planOf([...steady(59, 68.123), 1e15], {
     template: { ...template, promise: { ...template.promise, between: [] } },

@@ -72,7 +72,7 @@ test("the owner's rule for a column wins, and needs intervals", async () => {
   ];
   const { example, view } = await plan(journalOf(0, 1), { every, columns });
   expect([firstRow(example), view.suggestedTakes]).toEqual([[72, 202], [{ title: 'code', take: 'last' }]]);
-  await expect(plan(journalOf(0, 1), { columns })).rejects.toThrow('rule for intervals');
+  await expect(plan(journalOf(0, 1), { columns })).rejects.toThrow('no interval to combine them over');
 });
 
 test('a column that an earlier release has stored keeps its mean, with a warning', async () => {
