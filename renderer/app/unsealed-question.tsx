@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react';
 import type { LocalizedText } from '../../electron/language.ts';
 import { setUnsealedQuestion } from '../api/client.ts';
-import { Button, Dialog } from '../ui/index.ts';
+import { Button, Dialog, Stack } from '../ui/index.ts';
 import { useLocalizedText, useTexts } from './texts.ts';
 
 interface Question {
@@ -43,7 +43,10 @@ export function UnsealedQuestion() {
   );
   return (
     <Dialog isOpen size="small" title={t('unsealed.title')} onClose={() => reply(false)} footer={footer}>
-      <p>{inWords(first.warning)}</p>
+      <Stack gap={3}>
+        <p>{inWords(first.warning)}</p>
+        <p>{t('unsealed.stop')}</p>
+      </Stack>
     </Dialog>
   );
 }

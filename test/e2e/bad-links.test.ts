@@ -71,7 +71,7 @@ describe('before there is a profile', () => {
 
   test('a link to an offer waits for a profile', async () => {
     await openLink('vouchsafe://offer/17');
-    await running.window.getByText('Your link waits until you have joined its network.').waitFor();
+    await running.window.getByText('To open your link, first join the network that it belongs to.').waitFor();
     expect(await question().count()).toBe(0);
   });
 });

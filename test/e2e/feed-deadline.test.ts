@@ -46,7 +46,7 @@ test('an owner starts a feed with a deadline', async () => {
   await window.getByText('oven.heat', { exact: true }).click();
   await hands.type({ Name: 'Oven heat', 'Price per period': '0.5' });
   await hands.select('Recording deadline', '2 hours');
-  await check('form', 'Shows buyers that the data existed');
+  await check('form', 'You promise to record each period');
   await check('plan', 'A period that misses its deadline');
   await hands.press('Start the feed');
   await window.getByRole('heading', { name: 'Oven heat' }).waitFor(patient);
@@ -113,7 +113,7 @@ test('an owner gives a feed rules and working hours, and a buyer sees them', asy
   await hands.press('Use their last value');
   await hands.press('Use periods of 15 minutes');
   await check('rules', 'mill.parts');
-  await check('hours', 'The hours follow its summer time');
+  await check('hours', 'The working hours follow daylight saving time');
   await hands.press('Start the feed');
   await window.getByRole('heading', { name: 'Mill' }).waitFor(patient);
   await hands.pick('More for this feed', 'Change the working hours');

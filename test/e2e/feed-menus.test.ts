@@ -120,7 +120,7 @@ test('a folder source reads a file', async () => {
   writeFileSync(join(files, 'oven.csv'), `time,heat,fan\n${lines.join('\n')}\n`);
   await hands.open('Feeds');
   await hands.press('Add a source');
-  await window.getByText('Reads files that appear or grow.').click();
+  await window.getByText('Reads new files, and rows added to existing files.').click();
   await hands.type({ Name: 'Oven' });
   await snap('add-folder');
   await willChoose(app, files);
@@ -380,7 +380,7 @@ describe('a feed that promises completeness', () => {
     await hands.open('Feeds');
     await hands.choose(/Kiln/, 'Feeds');
     await hands.pick('More for this feed', 'Change the conditions');
-    await hands.select('Least coverage', '50%');
+    await hands.select('Minimum coverage', '50%');
     await hands.select('Longest gap', '30 minutes');
     await window.getByRole('textbox', { name: 'At least' }).first().fill('800');
     await window.getByRole('textbox', { name: 'At most' }).first().fill('950');

@@ -73,7 +73,7 @@ test('an owner matches its series, confirms a unit, and gets an unlisted feed', 
   await check('plan', 'press.count as Strokes');
   expect(await window.getByText('The listing shows a chart').count()).toBe(0);
   await hands.press('Start the feed');
-  await check('feed', 'Send the link to the buyer');
+  await check('feed', 'Send the link to the person who gave you the template');
 
   const feed = await ask(window, 'feed.get', { name: 'Press 9' });
   expect(feed).toMatchObject({ template: 'presses', admits: 'link', everyReading: true, promise: presses.promise, warnings: [] });

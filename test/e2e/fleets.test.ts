@@ -204,7 +204,7 @@ test('forgets a removed machine without deliveries, and gives another one a new 
   await hands.pick('More for SN-2', 'Replace the feed');
   await pasteLink(3);
   await hands.agree('Check the feed');
-  await says(running, /^The table has this machine until/);
+  await says(running, /^The table already has this machine’s data until/);
   await hands.select('From', 'The beginning');
   await hands.agree('Subscribe');
   await hands.row(/SN-2.*0\.2 coins/).waitFor(patience);

@@ -89,13 +89,13 @@ test('a member contributes to a ceremony and finds the contribution in the final
   await says(alder, 'Ada Pumps');
   await press('Finish the ceremony');
   await agree('Finish the ceremony');
-  await says(alder, /^These contributions made the keys/, COMPUTING_MS);
+  await says(alder, /^The contributors below made the keys/, COMPUTING_MS);
 
   await become('Ada');
   await alder.window.evaluate(() => {
     location.hash = '/settings/network';
   });
-  await says(alder, /^These contributions made the keys/, COMPUTING_MS);
+  await says(alder, /^The contributors below made the keys/, COMPUTING_MS);
   await says(alder, 'Your contribution');
   await expectGoodLayout(alder, 'ceremony-finished');
 });

@@ -221,11 +221,11 @@ describe('a sole operator of single services', () => {
     let newcomer = await beginValidator(operator);
     onTestFinished(() => newcomer.close());
     await handsAt(newcomer.window).press('Make and start the validator');
-    await says(newcomer, /^It follows the chain and has block [1-9]/);
+    await says(newcomer, /^This validator copies the network’s records, and has reached block [1-9]/);
     await newcomer.close();
     newcomer = await launch({ userData: newcomer.userData });
     await ask(newcomer.window, 'lock.unlock', {});
-    await says(newcomer, /^It follows the chain and has block [1-9]/);
+    await says(newcomer, /^This validator copies the network’s records, and has reached block [1-9]/);
     await bilingualPicture(newcomer, 'host-validator-only');
   });
 
@@ -234,7 +234,7 @@ describe('a sole operator of single services', () => {
     await open('Authorities');
     await press('Move to one port');
     expect(await button('Make the change').isDisabled()).toBe(true);
-    await operator.window.getByText(/^Hand over the treasury/).click();
+    await operator.window.getByText(/^Hand over control of the network’s coins/).click();
     await expectGoodLayout(operator, 'host-one-port');
     await agree('Make the change');
     await says(operator, 'The change has started.');

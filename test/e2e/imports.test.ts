@@ -91,7 +91,7 @@ test('the import asks about a doubtful unit and an outlier, and states what it r
   };
   await openImport();
   await drop(window, dropData, path);
-  await window.getByText('Not converted. Type one of: hm³, mm³.').waitFor();
+  await window.getByText('This unit has several meanings, so it is not converted. Type one of: hm³, mm³.').waitFor();
   await choose(/"Mm3" of "Volume \(Mm3\)" has several meanings/, 'million m³');
   await choose(/in "Energy \(kWh\)" a reading/, 'a reading');
   const loss = window.getByText(/rounded to the nearest 100000000: 859 becomes 0/);
@@ -138,11 +138,11 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   await window.keyboard.press('Enter');
   const start = window.getByRole('button', { name: 'Import 2 rows' });
   await start.waitFor();
-  await choose(/Time of a row$/, 'pump');
+  await choose(/Column with the time$/, 'pump');
   expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/do not form a time/);
   expect(await start.isDisabled()).toBe(true);
-  await choose(/Time of a row$/, 'when');
-  await choose(/Sensor of a row$/, 'pump');
+  await choose(/Column with the time$/, 'when');
+  await choose(/Column with the sensor$/, 'pump');
   expect(await checkWindow(running, 'import-options')).toEqual([]);
   await openTab('Columns');
   await window.getByRole('row', { name: /^south .*Number/ }).waitFor();
@@ -300,7 +300,7 @@ test('new files in a watched folder are imported and recorded, but only while th
   expect(await checkWindow(running, 'watched-folder')).toEqual([]);
 
   await ask(window, 'lock.lock', {});
-  await window.getByText('New files in watched folders wait until then.').waitFor();
+  await window.getByText('New files in watched folders are imported after you unlock.').waitFor();
   write('march.csv', 'time,pressure\n2026-03-01 00:00,1.9\n2026-03-01 00:10,2.0\n');
   await window.getByRole('button', { name: 'Unlock' }).click();
   await entry('march.csv', 'Imported');

@@ -103,7 +103,7 @@ test('a forwarded invitation opens by a double click, and its second user is tol
 test('a new invitation admits the waiting application', async () => {
   const { path } = await invite('Bea Valves');
   await running.app.evaluate(({ app }, argv) => app.emit('second-instance', {}, argv, '/'), ['vouchsafe', path]);
-  await says(running, /^The application of Bea waits for approval/);
+  await says(running, /^Bea has applied to join, and is still waiting/);
   await expectGoodLayout(running, 'invitation-again');
   await handsAt(running.window).agree('Use the invitation');
   await expect.poll(identity, patience).toMatchObject({ state: 'enrolled' });

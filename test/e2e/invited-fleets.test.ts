@@ -194,7 +194,7 @@ test('the first machine is matched by hand, and a further one takes at most 4 cl
     await type({ 'Name of the machine': 'press2' });
     await window.getByText(PAST).click();
     await sees(customer, 'press2.oil as Oil');
-    await window.getByText('Limits of the seal').scrollIntoViewIfNeeded();
+    await window.getByRole('dialog').getByText('How to stop').scrollIntoViewIfNeeded();
     await picture(customer, 'invited-second');
     await agree('Agree and send');
     await dialogGone(customer);
@@ -217,7 +217,7 @@ test('the maker sees the overheated hour, and adds a column', async () => {
   await openTab(maker, 'Customers');
   await picture(maker, 'manual-invite');
   await openTab(maker, 'Readings');
-  await sees(maker, /^One period in this view misses the template/);
+  await sees(maker, /^One period in this view does not meet the template/);
   await picture(maker, 'invited-viewer');
   await openTab(maker, 'Table and template');
   await press('Add a column');
@@ -358,7 +358,7 @@ test('the maker readmits, withdraws and issues again, and the member needs no se
   await hands.open('Shares');
   await willChoose(customer.app, acmeFile);
   await hands.press('Open an invitation');
-  await sees(customer, /^No readings leave yet/);
+  await sees(customer, /^Accepting does not send any readings yet/);
   await picture(customer, 'invited-member');
   await hands.agree('Accept');
   await sees(customer, 'No machines yet');

@@ -158,7 +158,7 @@ test("a broker's values are ticked with the keyboard, and their time is chosen",
   await item(/^oven/).click();
   await item(/heat/).click();
   await window.keyboard.press('Space');
-  await see('Without ticks, the source keeps all values that arrive.');
+  await see('If you tick nothing, the source keeps all values that arrive.');
   await window.keyboard.press('Space');
   await select('Time of a reading', 'The field “measured”');
   await hands.type({ 'Name of the source': 'Oven' });
@@ -225,10 +225,10 @@ test('a question leads to a rule, and the series goes on at another broker and t
   await snap('keep');
   await hands.agree('Cancel');
   await hands.press('Name the fields');
-  await see(/^Stored in doubt: /);
+  await see(/^Stored, but possibly wrong: /);
   await select('Quality', 'The field “quality”');
   await hands.type({ Topic: 'yard/+', 'Good codes': '<b>K7</b>' });
-  await expect.poll(() => window.getByText(/^Stored in doubt: /).count(), { timeout: 60_000 }).toBe(0);
+  await expect.poll(() => window.getByText(/^Stored, but possibly wrong: /).count(), { timeout: 60_000 }).toBe(0);
   await see(/^41\.5\s*$/);
   await check('rule');
   await hands.agree('Save the rule');
@@ -309,7 +309,7 @@ test('files for the same time, long lists and unknown codes get their answers', 
   await hands.press('Close details');
   await hands.choose(/Mill/, 'Sources');
   await hands.press('Name the fields');
-  await select('Long lists', 'Samples from the time on');
+  await select('Long lists', 'Samples that start at the message’s time');
   await see('mill/shaft.x');
   await check('lists');
   await hands.agree('Save the rule');

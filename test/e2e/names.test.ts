@@ -171,7 +171,7 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   await hands.choose(/Boiler/);
   await check('partner', CARL);
   await hands.press('This is my partner');
-  await check('by-name', 'The authorities then vouch for your partner');
+  await check('by-name', 'You then trust the companies that run the network');
   await hands.agree('Confirm by name');
   await sees('All shared data');
   expect(await ask(window, 'share.list', {})).toMatchObject([{ state: 'active', partner: { name: { name: CARL } } }]);
@@ -190,7 +190,7 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   await hands.open('My data');
   await window.getByRole('searchbox').fill('Boiler');
   await hands.choose(/Sealed for one share/);
-  await check('sealed-part', 'This part is sealed for one share');
+  await check('sealed-part', 'This part is encrypted for one share');
   expect(await window.getByRole('main').locator('a[href$="/sell"]').count()).toBe(0);
   await hands.become('Carl');
   await hands.open('Shares');

@@ -51,7 +51,7 @@ test("a network's only operator invites the node, and becomes a node too", async
   await agree('Continue');
   await says(alder, /^With two companies, trading stops/);
   expect(await alder.window.getByRole('button', { name: 'Propose the change' }).isDisabled()).toBe(true);
-  await alder.window.getByText(/^Hand over the treasury/).click();
+  await alder.window.getByText(/^Hand over control of the network’s coins/).click();
   await expectGoodLayout(alder, 'node-invite');
   await agree('Propose the change');
   await approveProposal(birch, /Birch/);

@@ -114,7 +114,7 @@ describe('an operator', () => {
       const file = join(folder, `${company}.vouchsafe-invitation`);
       await hands.press('Invite');
       await hands.type({ Company: company });
-      await window.getByText(/^An invitation carries starting coins only after/).waitFor();
+      await window.getByText(/^Invitations cannot include starting coins until/).waitFor();
       expect.soft(await checkWindow(running, 'operator-invite-form')).toEqual([]);
       await willSaveTo(app, file);
       await hands.press('Save the invitation');
@@ -138,7 +138,7 @@ describe('an operator', () => {
     expect.soft(await checkWindow(running, 'operator-invitations')).toEqual([]);
     await hands.choose(/^Late/);
     await hands.press('Withdraw');
-    await says(window, 'It admits nobody. You can invite the company again.');
+    await says(window, 'Nobody can join with this invitation. You can invite the company again.');
     expect(await applyAs('Late', late)).toBe('pending');
     await hands.press('Approve several');
     await window.getByText('All applications').click();
@@ -291,7 +291,7 @@ describe('an operator', () => {
     await says(window, 'Where the others reach this computer');
     expect.soft(await checkWindow(running, 'operator-no-validator')).toEqual([]);
     await hands.press('Make and start the validator');
-    await window.getByText(/^It follows the chain and has block [1-9]/).waitFor({ timeout: 120_000 });
+    await window.getByText(/^This validator copies the network’s records, and has reached block [1-9]/).waitFor({ timeout: 120_000 });
     expect.soft(await checkWindow(running, 'operator-validator')).toEqual([]);
     const path = join(newFolder(), 'validator.json');
     await willSaveTo(app, path);

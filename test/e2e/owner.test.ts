@@ -158,7 +158,7 @@ test('the search finds requests, settings and people, and the earnings statement
   await search('winter', /Water pressure/);
   await see('You have offered this dataset');
   await search('passphrase', /Passphrase/);
-  await see('Who keeps the key');
+  await see('How the key is protected');
   await search('buyer', /Buyer [0-9A-F]{4}/);
   await window.getByRole('button', { name: /^Give Buyer/ }).click();
   await window.getByRole('textbox', { name: /^Name of/ }).fill('Waterworks');

@@ -77,6 +77,16 @@ async function sendHours(...hours: number[]): Promise<void> {
   await sendLines(kiln, hours.flatMap(linesOf).join('\n'));
 }
 
+/** Opens Details with the keyboard, so that the tests do not count it as a click. */
+async function expectFoldedLimits({ window }: RunningApp): Promise<void> {
+  const details = window.locator('details', { hasText: aLimit }).filter({ hasText: /^Details/ });
+  await details.waitFor(patience);
+  expect(await details.getByText(aLimit).isVisible()).toBe(false);
+  await details.locator('summary').press('Enter');
+  await details.getByText(aLimit).waitFor();
+  await details.locator('summary').press('Enter');
+}
+
 let ownersClicks = 0;
 
 test('the owner reads what others can see, and gets an invitation with its mail', async () => {
@@ -88,7 +98,8 @@ test('the owner reads what others can see, and gets an invitation with its mail'
     await says(owner, 'What others can see');
   });
   await says(owner, /^This share is sealed\./);
-  await says(owner, aLimit);
+  await says(owner, /^Choose “End share” under Shares/);
+  await expectFoldedLimits(owner);
   await expectGoodLayout(owner, 'share-dialog');
   const dialog = owner.window.getByRole('dialog');
   await dialog.getByText('Time, price and more').click();
@@ -97,7 +108,7 @@ test('the owner reads what others can see, and gets an invitation with its mail'
   expect(await dialog.getByText(aLimit).count()).toBe(0);
   await bilingualPicture(owner, 'share-unsealed');
   await dialog.getByText('Share without a seal').click();
-  await says(owner, aLimit);
+  await expectFoldedLimits(owner);
   // Without an admission, the newcomer waits for the operator, as in a network that runs elsewhere.
   await owner.window.getByText('Let the partner join the network with this file').click();
   ownersClicks += await clicksDuring(owner, async () => {
@@ -119,7 +130,8 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   const clicks = await clicksDuring(partner, async () => {
     await says(partner, /^Ask the operator or the sender for the network’s code/);
     await says(partner, /^The invitation says that this share is sealed/);
-    await says(partner, aLimit);
+    await says(partner, /This does not concern your invitation/);
+    await expectFoldedLimits(partner);
     await expectGoodLayout(partner, 'share-join');
     await press('Join this network');
     await bilingualPicture(partner, 'share-profile');
@@ -131,7 +143,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   // Two of them are in the window of the 24 words.
   expect(clicks).toBe(4);
   await openOutside(partner, 'vouchsafe://offer/1');
-  await says(partner, 'Your link waits until your membership is approved.');
+  await says(partner, 'You can open your link once your membership is approved.');
   await bilingualPicture(partner, 'share-joining');
   await restartPartner();
   await ask(partner.window, 'lock.unlock', {});
@@ -177,7 +189,8 @@ test('a member needs three clicks from the file to the chart of a source', async
     await open('Shares');
     await press('Open an invitation');
     await says(partner, /^Invitation to/);
-    await says(partner, aLimit);
+    await says(partner, /^Choose “Leave share”/);
+    await expectFoldedLimits(partner);
     await expectGoodLayout(partner, 'share-accept');
     await agree('Accept');
     await confirm();
@@ -192,7 +205,7 @@ test('a sealed feed takes no price, and a further condition needs consent', asyn
   await open('Feeds');
   await choose(/Kiln/, 'Feeds');
   await pick('More for this feed', 'Change the feed');
-  await says(owner, /^A sealed feed takes no price/);
+  await says(owner, /^A sealed feed is always free/);
   expect(await dialog.getByRole('textbox', { name: 'Price per period' }).count()).toBe(0);
   await bilingualPicture(owner, 'share-feed-change');
   await agree('Cancel');

@@ -10,7 +10,8 @@ import { importFewRows, offered, record, requireFewRows } from './small-trade.ts
 import { willChoose, willSaveTo } from './system-dialogs.ts';
 
 const host = '127.0.0.2';
-const judges = /^If a buyer does not confirm within 3 days, 2 of these companies check the data and decide: Alder, Birch, Cedar\./;
+const judges =
+  /^If a buyer does not confirm a delivery within 3 days, 2 of these companies check the data and decide: Alder, Birch, Cedar\./;
 let alder: RunningApp;
 let birch: RunningApp;
 let cedar: RunningApp;
@@ -66,7 +67,7 @@ test("the founding finishes while the founder's app is locked, once both invitee
   await approveProposal(cedar, code);
   for (const company of [birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
   await ask(alder.window, 'lock.unlock', {});
-  await says(birch, 'One authority may fail.');
+  await says(birch, 'The network keeps working if one authority fails.');
   await expectGoodLayout(birch, 'authorities-three');
 });
 

@@ -6,7 +6,7 @@
 import type { TrustView } from '../../../core/operations/network.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, formatTime, Notice, Stack, Text, toastError } from '../../ui/index.ts';
+import { Button, formatTime, type KeyValue, Notice, Stack, Text, toastError } from '../../ui/index.ts';
 import { CheckedKeys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 
@@ -35,6 +35,18 @@ export function BeforeTrade() {
       </Stack>
     </Disclosure>
   );
+}
+
+/** Returns the rows that an owner reads before sending data without a seal: who else could read it, and how to stop. */
+export function useConsentFacts(howToStop: string): KeyValue[] {
+  const t = useTexts('open-requests');
+  const ofShares = useTexts('shares');
+  const trust = useCall('network.status', {}).data?.trust;
+  const readers = trust && t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') });
+  return [
+    { label: t('make.readers'), value: readers ?? '…' },
+    { label: ofShares('stop'), value: howToStop },
+  ];
 }
 
 export function FaultyAuthorities() {

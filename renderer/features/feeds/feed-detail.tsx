@@ -228,7 +228,10 @@ function Overview({ feed }: Shown) {
       <KeyValueList
         items={[
           { label: ofListings('price'), value: priceOf(feed.price, cadence) },
-          { label: ofListings('admits'), value: feed.partnersOnly ? t('partnersOnly') : ofListings(`admits.${admits}`) },
+          {
+            label: usesCoins ? ofListings('admits') : t('recipients'),
+            value: feed.partnersOnly ? t('partnersOnly') : ofListings(`admits.${admits}`),
+          },
           ...(feed.partnersOnly ? [{ label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') }] : []),
           ...(state === 'ended' || feed.partnersOnly ? [] : [{ label: ofListings('link'), value: <ListingLink link={feed.link} /> }]),
           // The source of an ended feed may have been removed.

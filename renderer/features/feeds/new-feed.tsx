@@ -30,6 +30,7 @@ import {
   TextField,
   usePriceText,
 } from '../../ui/index.ts';
+import { useConsentFacts } from '../authorities/trust.tsx';
 import { Lines, useFacts, usePriceText as usePeriodPrice } from '../listings/facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
@@ -250,6 +251,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const missing =
     choice === null ? incomplete : weiOf(draft.price, language) === null ? 'plan.noPrice' : terms?.trim() === '' ? 'plan.noTerms' : null;
   const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
+  const consequence = weiOf(draft.price, language) === '0' ? 'plan.consequence.free' : 'plan.consequence';
   const ranged = withRanges(columns, advice?.suggested ?? [], language);
   const open = async ({ name }: FeedView) => {
     keep.save();
@@ -267,7 +269,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
         {choice !== null && error === null && plan && <Remedies plan={plan} draft={draft} change={change} />}
         {keep.field}
         <TaskProgress task={adding} />
-        {error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
+        {error === null && <Text tone="quiet">{t(missing ?? consequence, { deposits })}</Text>}
         <Row justify="end" wrap>
           {ranged.some((column, place) => column !== columns[place]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
@@ -327,13 +329,14 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
 }
 
 /** The owner has not typed what a template decides, so the plan shows all that leaves, to whom, and for how much. */
-function useLeaving({ template, matches, admits, needsApproval, price }: FeedDraft): KeyValue[] {
+function useLeaving({ template, matches, columns, admits, needsApproval, price }: FeedDraft): KeyValue[] {
+  const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const wei = weiOf(price, useLanguage());
   const priceOf = usePeriodPrice();
   const factsOf = useTemplateFacts();
   const leaving = useLeavingFact();
-  if (template === null) return [];
+  if (template === null) return [{ label: t('template.leaves'), value: t('plan.sent', { count: columns.length }) }];
   return [
     leaving({ template, matches }),
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
@@ -349,6 +352,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
   const inWords = useLocalizedText();
   const facts = useFacts();
   const leaving = useLeaving(draft);
+  const consentFacts = useConsentFacts(t('plan.stop'));
   const time = roughDuration(Math.max(1, proofSeconds), language);
   return (
     <>
@@ -356,6 +360,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
       <KeyValueList
         items={[
           ...leaving,
+          ...consentFacts,
           facts.promises(conditions),
           ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },

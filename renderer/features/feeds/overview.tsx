@@ -7,7 +7,7 @@ import { useCall } from '../../api/client.ts';
 import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { machineRoute, sourceRoute } from '../../app/places.ts';
-import { useTexts } from '../../app/texts.ts';
+import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, LinkButton, ListHeader, ListPane, Query, Row, SplitView, Stack } from '../../ui/index.ts';
 import { SampleStart } from '../listings/sample-start.tsx';
 import { type AddedSource, AddSource } from './add-source.tsx';
@@ -39,7 +39,11 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   const detail = source ? (
     <SourceDetail key={name} source={source} token={token} onToken={setWithToken} onClose={close} />
   ) : (
-    feed && <FeedDetail key={feed.listingId} feed={feed} onClose={close} />
+    feed && (
+      <UsesCoins value={feed.price !== '0' || feed.earned !== '0'}>
+        <FeedDetail key={feed.listingId} feed={feed} onClose={close} />
+      </UsesCoins>
+    )
   );
   const isEmpty = feeds.data?.length === 0 && sources.data?.length === 0;
   const actions = (

@@ -113,7 +113,7 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
                 {t('join.other-signer.text', { name: invitation?.name ?? network.name })}
               </Notice>
             )}
-            {problem === null ? <Trust trust={network.trust} /> : <ConnectionProblem problem={problem} />}
+            {problem === null ? <InvitedTrust trust={network.trust} opened={opened} /> : <ConnectionProblem problem={problem} />}
             <ErrorPanel error={test.error} />
             <Row justify="end" wrap>
               {problem !== null && (
@@ -145,19 +145,39 @@ function hostsOf({ pkgUrl, rpcUrls }: { readonly pkgUrl: string; readonly rpcUrl
   return [...new Set([pkgUrl, ...rpcUrls].map((url) => new URL(url).hostname))].join(', ');
 }
 
-function Trust({ trust }: { readonly trust: TrustView }) {
+/** Says whether the warning about the network concerns the data of the invitation. A fleet's data is always sealed. */
+function InvitedTrust({ trust, opened }: { readonly trust: TrustView; readonly opened: ContentsProps['opened'] }) {
+  const t = useTexts('first-start');
+  const isShare = opened !== undefined && 'sealed' in opened;
+  const isFleet = opened !== undefined && 'template' in opened;
+  if (isFleet || (isShare && opened.sealed))
+    return (
+      <Notice>
+        <Stack gap={2}>
+          <p>{t('join.sealed')}</p>
+          <Disclosure title={t('join.trust')}>
+            <Trust trust={trust} />
+          </Disclosure>
+        </Stack>
+      </Notice>
+    );
+  return <Trust trust={trust} concernsShare={isShare} />;
+}
+
+function Trust({ trust, concernsShare = false }: { readonly trust: TrustView; readonly concernsShare?: boolean }) {
   const t = useTexts('first-start');
   const hasCeremony = trust.contributors.length > 0;
   if (trust.authorities.length === 1 && !hasCeremony)
     return (
       <Notice kind="warning" title={t('network.development')}>
-        {t('network.development.text')}
+        {t('network.development.text')} {concernsShare && t('join.unsealed')}
       </Notice>
     );
   return (
     <Notice kind={hasCeremony ? 'info' : 'warning'}>
       <Stack gap={2}>
         <Judges trust={trust} />
+        {concernsShare && <Text>{t('join.unsealed')}</Text>}
         {hasCeremony ? <Text>{t('join.ceremony')}</Text> : <Keys contributors={[]} />}
       </Stack>
     </Notice>

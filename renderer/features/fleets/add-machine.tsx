@@ -118,7 +118,7 @@ function AddDialog({ checked: { choice, entry, subscriptionId, fromMs, warnings,
     <DecisionDialog title={t('add.title', { machine: choice.machine })} confirmLabel={t('add.confirm')} onConfirm={add} onClose={onClose}>
       <Text>{t(isInvited ? 'add.invited' : 'add.subscribed')}</Text>
       {notice}
-      {isInvited && share && <InvitedSeal share={share} />}
+      {isInvited && share && <InvitedSeal share={share} stop={t('add.stop')} />}
       {isInvited && keep.field}
     </DecisionDialog>
   );

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { Link, Redirect } from 'wouter';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { UsesCoins, useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
   DetailPane,
@@ -123,7 +123,9 @@ export function OrderDetail({ requestId, onClose }: { readonly requestId: string
             <Redirect to="/received" replace />
           ) : (
             <Stack>
-              <OrderState order={order} />
+              <UsesCoins value={order.price !== '0'}>
+                <OrderState order={order} />
+              </UsesCoins>
               {order.offerId !== null && (
                 <Row>
                   <ProtectionButton trade={{ offerId: order.offerId, side: 'consumer' }} />

@@ -9,7 +9,8 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import { Button, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, KeyValueList, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -96,6 +97,7 @@ function SaleFields({ dataset, suggested, listed, draft, change, consent }: Sale
   const ofCatalogue = useTexts('catalogue');
   const ofPreviews = useTexts('previews');
   const together = usePlannedPreview(dataset, draft)?.data?.together;
+  const consentFacts = useConsentFacts(t('sell.stop'));
   const level = draft.preview ?? 'none';
   return (
     <Stack gap={4}>
@@ -113,6 +115,7 @@ function SaleFields({ dataset, suggested, listed, draft, change, consent }: Sale
           approval={{ value: draft.needsApproval, onChange: (needsApproval) => change({ needsApproval }) }}
         />
       </Fields>
+      <KeyValueList items={consentFacts} />
       {listed === null && consent}
       <Select
         label={ofPreviews('choice')}

@@ -2,7 +2,7 @@
 
 import { isFree } from '../../../core/base/coins.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { useTexts } from '../../app/texts.ts';
+import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { Badge, StateBadge } from '../../ui/index.ts';
 
 export function OfferBadge({ offer: { chainState, sale, isInProgress, isQueued, price } }: { readonly offer: OfferView }) {
@@ -10,5 +10,10 @@ export function OfferBadge({ offer: { chainState, sale, isInProgress, isQueued, 
   if (isQueued) return <StateBadge state="queued" />;
   if (isInProgress && chainState === 'none') return <StateBadge state="proving" />;
   if (chainState === 'paid' && isFree(price)) return <Badge tone="success">{t('delivered')}</Badge>;
-  return sale?.isTakenBack ? <Badge tone="neutral">{t('state.revoked')}</Badge> : <StateBadge state={chainState} />;
+  if (sale?.isTakenBack) return <Badge tone="neutral">{t('state.revoked')}</Badge>;
+  return (
+    <UsesCoins value={!isFree(price)}>
+      <StateBadge state={chainState} />
+    </UsesCoins>
+  );
 }

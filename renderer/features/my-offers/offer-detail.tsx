@@ -6,7 +6,7 @@ import { isFree } from '../../../core/base/coins.ts';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { UsesCoins, useTexts } from '../../app/texts.ts';
 import {
   Amount,
   Button,
@@ -48,7 +48,11 @@ export function OfferDetail({ offerId }: { readonly offerId: string }) {
       </DetailPane>
     );
   }
-  return <OwnOffer offer={offer.data} onClose={close} />;
+  return (
+    <UsesCoins value={!isFree(offer.data.price)}>
+      <OwnOffer offer={offer.data} onClose={close} />
+    </UsesCoins>
+  );
 }
 
 function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onClose: () => void }) {

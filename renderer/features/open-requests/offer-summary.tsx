@@ -1,4 +1,4 @@
-/** The three facts that an owner reads before an offer, and the details behind them. */
+/** The facts that an owner reads before an offer, and the details behind them. */
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
@@ -8,7 +8,7 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { formatCoins, formatCount, formatTime, KeyValueList, Notice, Price, Stack } from '../../ui/index.ts';
-import { Judges } from '../authorities/trust.tsx';
+import { Judges, useConsentFacts } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 import { CheckedKeys } from '../ceremony/contributors.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
@@ -34,7 +34,7 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
   const t = useTexts('open-requests');
   const ofPreviews = useTexts('previews');
   const language = useLanguage();
-  const trust = useCall('network.status', {}).data?.trust;
+  const consentFacts = useConsentFacts(t('make.stop'));
   const zone = zoneOfDataset(source);
   const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const share = (some: number, all: number) => ({ some: formatCount(some, language), all: formatCount(all, language) });
@@ -51,7 +51,6 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
       {terms.exclusiveUntil > 0 && <strong>{t('make.sole', { time: formatTime(terms.exclusiveUntil * 1000, language) })}</strong>}
     </>
   );
-  const readers = trust && t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') });
   const deposit = formatCoins(terms.deposit, language);
   return (
     <>
@@ -59,7 +58,7 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
         items={[
           { label: t('make.gets'), value: gets },
           { label: t('make.price'), value: <Price wei={terms.price} at="now" />, help: t('make.deposit', { deposit }) },
-          { label: t('make.readers'), value: readers ?? '…' },
+          ...consentFacts,
         ]}
       />
       {file !== null && file.beyond.length > 0 && (

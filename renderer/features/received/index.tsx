@@ -5,7 +5,7 @@ import { useLocation, useRoute } from 'wouter';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { fleetRoute } from '../../app/places.ts';
-import { useTexts } from '../../app/texts.ts';
+import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
 import { FleetDetail } from '../fleets/fleet-detail.tsx';
@@ -66,7 +66,14 @@ function useDetail(
     return { label: title, detail };
   }
   const label = t('kind.subscription');
-  if (subscription) return { label, detail: <SubscriptionDetail key={subscriptionId} subscription={subscription} onClose={onClose} /> };
+  if (subscription) {
+    const detail = (
+      <UsesCoins value={subscription.price !== '0'}>
+        <SubscriptionDetail key={subscriptionId} subscription={subscription} onClose={onClose} />
+      </UsesCoins>
+    );
+    return { label, detail };
+  }
   if (found) return { label, detail: <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
   return { label, detail: subscriptionId && <Loading title={label} result={alone} onClose={onClose} /> };
 }
@@ -74,7 +81,11 @@ function useDetail(
 function Fleet({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
   const result = useCall('fleet.get', { name }, { everyMs: REFRESH_MS });
   if (result.data === undefined) return <Loading title={name} result={result} onClose={onClose} />;
-  return <FleetDetail fleet={result.data} error={result.error} onClose={onClose} />;
+  return (
+    <UsesCoins value={result.data.budget !== '0' || result.data.spent !== '0'}>
+      <FleetDetail fleet={result.data} error={result.error} onClose={onClose} />
+    </UsesCoins>
+  );
 }
 
 function Loading({ result, ...pane }: { readonly title: string; readonly result: UseQueryResult; readonly onClose: () => void }) {

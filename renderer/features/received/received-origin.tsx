@@ -67,7 +67,7 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
     ) : (
       <PersonName address={received.owner} side="owner" />
     ),
-    ...(origin && { help: t('atPayment', { note: confirmationOf(origin.confirmed) }) }),
+    ...(origin && { help: t(origin.price === '0' ? 'atPayment_free' : 'atPayment', { note: confirmationOf(origin.confirmed) }) }),
   };
   const ofTrade = origin && [
     { label: t('requestId'), value: titleOf(origin.words) },

@@ -8,11 +8,11 @@ import { discardLink } from '../../app/links.tsx';
 import { shareRoute, supplyRoute } from '../../app/places.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, KeyValueList, Select, Stack, Text } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Select, Stack, Text } from '../../ui/index.ts';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareWords } from './facts.tsx';
-import { useSealFacts } from './readers.tsx';
+import { InvitedSeal } from './readers.tsx';
 
 /** The mutation takes a profile, and returns the route of the accepted share or fleet. */
 export function useAccepting(invitation: NetworkInvitationView | FleetInvitationView) {
@@ -48,7 +48,6 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   const ofApp = useTexts('app');
   const [, navigate] = useLocation();
   const words = useShareWords();
-  const seal = useSealFacts();
   const sender = useSenderFacts(invitation);
   const keep = useKeepRunningChoice();
   const { id, kind, title, price, networkName } = invitation;
@@ -74,14 +73,13 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   return (
     <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={t('invitation', { title })} footer={footer}>
       <Stack gap={4}>
-        <KeyValueList
-          items={[
+        <InvitedSeal
+          share={invitation}
+          facts={[
             ...sender,
             { label: t('network'), value: networkName },
             { label: t('time'), value: words.time(invitation) },
             { label: t('price'), value: price === '0' ? words.price({ price, periodSeconds: null }) : t('price.next') },
-            seal.readers(invitation),
-            ...seal.limits(invitation),
           ]}
         />
         {field}

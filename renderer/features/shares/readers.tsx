@@ -48,16 +48,47 @@ export function useSealFacts() {
       value: <Readers {...readers} />,
       ...(readers.level === 'unconfirmed' && { help: t('readers.help') }),
     }),
-    limits: ({ sealed }: { readonly sealed: boolean }): KeyValue[] => (sealed ? [{ label: t('limits'), value: <Limits /> }] : []),
     /** For the page of a share, where the limits are folded away. */
     folded: ({ readers }: WithReaders): KeyValue => ({ label: t('readers'), value: <FoldedReaders readers={readers} /> }),
   };
 }
 
+interface InvitedProps {
+  readonly share: ClaimedSeal;
+  /** Rows to show first. */
+  readonly facts?: readonly KeyValue[];
+  /** How to stop, if the share will not be listed under Shares. */
+  readonly stop?: string;
+}
+
 /** What an invitation says about its seal, for the step in which the partner accepts it. */
-export function InvitedSeal({ share }: { readonly share: ClaimedSeal }) {
+export function InvitedSeal({ share, facts = [], stop }: InvitedProps) {
+  const t = useTexts('shares');
   const seal = useSealFacts();
-  return <KeyValueList items={[seal.readers(share), ...seal.limits(share)]} />;
+  const items = [
+    ...facts,
+    { label: t('sent'), value: t('sent.partner') },
+    seal.readers(share),
+    { label: t('stop'), value: stop ?? t('stop.partner') },
+  ];
+  return (
+    <>
+      <KeyValueList items={items} />
+      {share.sealed && <SealDetails />}
+    </>
+  );
+}
+
+/** Folds away the limits of a seal, so that they do not hide the main facts of a consent dialog. */
+export function SealDetails() {
+  const t = useTexts('shares');
+  const ui = useTexts('ui');
+  return (
+    <Disclosure title={ui('details')}>
+      <p className={styles.limits}>{t('limits.lead')}</p>
+      <Limits />
+    </Disclosure>
+  );
 }
 
 function FoldedReaders({ readers }: WithReaders) {

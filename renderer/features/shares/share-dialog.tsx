@@ -45,7 +45,7 @@ import { useIsOffline } from '../queue/use-queue.ts';
 import type { Range } from '../viewer/ranges.ts';
 import { routeOfShare, useShareWords } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
-import { useSealFacts } from './readers.tsx';
+import { SealDetails, useSealFacts } from './readers.tsx';
 import { useSenderField } from './sender-field.tsx';
 import { limitsOf, shareDraftOf } from './share-draft.ts';
 import { isOver, useShares } from './use-shares.ts';
@@ -344,10 +344,11 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
           { label: t('time'), value: words.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
           { label: t('price'), value: words.price(plan) },
           { ...seal.readers(plan), ...(hasMajority && { help: t('readers.majority', { needed: trust.needed }) }) },
+          { label: t('stop'), value: t('stop.owner') },
           { label: t('public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
-          ...seal.limits(plan),
         ]}
       />
+      {plan.sealed && <SealDetails />}
     </>
   );
 }

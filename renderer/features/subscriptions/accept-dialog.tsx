@@ -69,7 +69,7 @@ function ChangedConditions({ subscription, offered }: Omit<AcceptProps, 'onClose
   );
   return (
     <>
-      <Text>{t('accept.missing')}</Text>
+      <Text>{t(offered.price === '0' ? 'accept.missing.free' : 'accept.missing')}</Text>
       <Fields>
         {side(t('accept.old'), subscription)}
         {side(t('accept.new'), offered)}

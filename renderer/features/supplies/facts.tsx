@@ -14,6 +14,7 @@ export function useSupplyFacts() {
   const t = useTexts('supplies');
   const ofFleets = useTexts('fleets');
   const ofCatalogue = useTexts('catalogue');
+  const ofShares = useTexts('shares');
   const cadenceFacts = useCadenceFacts();
   const terms = ({ terms: text }: Asked): KeyValue => ({
     label: ofCatalogue('terms.title'),
@@ -34,6 +35,8 @@ export function useSupplyFacts() {
   return {
     terms,
     rhythm,
+    readers: { label: ofShares('readers'), value: t('readers') },
+    stop: { label: ofShares('stop'), value: t('stop') },
     asked: (asked: Asked): KeyValue[] => [
       { label: t('asks'), value: columnsOf(asked) },
       ...rhythm(asked),

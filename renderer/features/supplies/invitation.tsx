@@ -22,8 +22,8 @@ interface Opened {
 function Facts({ invitation }: Opened) {
   const t = useTexts('shares');
   const sender = useSenderFacts(invitation);
-  const asked = useSupplyFacts().asked(invitation);
-  return <KeyValueList items={[...sender, { label: t('network'), value: invitation.networkName }, ...asked]} />;
+  const { asked, readers, stop } = useSupplyFacts();
+  return <KeyValueList items={[...sender, { label: t('network'), value: invitation.networkName }, ...asked(invitation), readers, stop]} />;
 }
 
 function CodeField(field: { readonly value: string; readonly onChange: (code: string) => void }) {

@@ -15,7 +15,7 @@ import { Lines } from '../listings/facts.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { useShareWords } from '../shares/facts.tsx';
-import { useSealFacts } from '../shares/readers.tsx';
+import { SealDetails, useSealFacts } from '../shares/readers.tsx';
 import { useSupplyFacts } from './facts.tsx';
 
 type MachineRef = Pick<MachineChoice, 'supply' | 'machine' | 'source'>;
@@ -147,14 +147,15 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
         items={[
           leaving({ template: supply.template, matches }),
           seal.readers(plan),
+          facts.stop,
           { label: t('time'), value: words.time(plan) },
           { label: t('price'), value: words.price(plan) },
           ...facts.rhythm(supply),
           facts.terms(supply),
           { label: t('public'), value: <Lines lines={plan.becomesPublic.map(inWords)} /> },
-          ...seal.limits(plan),
         ]}
       />
+      {plan.sealed && <SealDetails />}
     </>
   );
 }
@@ -164,6 +165,7 @@ export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { read
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');
   const leaving = useLeavingFact();
+  const { readers, stop } = useSupplyFacts();
   const declined = machine.columns.flatMap(({ title, series }) => (series === null ? title : []));
   const columns = supply.template.columns.filter(({ title }) => [...declined, ...machine.unanswered].includes(title));
   const ref = { supply: supply.supplyId, machine: machine.name };
@@ -179,7 +181,7 @@ export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { read
     >
       {fields}
       <Conversions template={{ columns }} matches={matches} />
-      {sends && <KeyValueList items={[{ ...leaving({ template: { columns }, matches }), help: ofFeeds('supply.text') }]} />}
+      {sends && <KeyValueList items={[{ ...leaving({ template: { columns }, matches }), help: ofFeeds('supply.text') }, readers, stop]} />}
     </DecisionDialog>
   );
 }
