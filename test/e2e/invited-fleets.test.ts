@@ -307,7 +307,7 @@ test('a gateway is a second use until the app signs the file for it, and the cus
   expect(JSON.parse(unsigned.output)).toMatchObject({ state: 'taken' });
   await acme();
   await handsAt(maker.window)
-    .row(/Acme.*The second use has joined nothing/)
+    .row(/Acme.*A second person has tried to accept/)
     .waitFor();
   await expectGoodLayout(maker, 'invited-second-use');
 

@@ -230,7 +230,7 @@ test('ending lists what was delivered and tells the partner, who keeps the readi
   await press('End share');
   await expectGoodLayout(owner, 'share-end');
   await agree('End share');
-  await says(owner, /^Maker gets nothing more. Delivered data stays delivered/);
+  await says(owner, /^Maker gets nothing more. Your partner keeps the data/);
   await says(partner, /^The owner has ended this share/);
   await chart();
   await expectGoodLayout(partner, 'share-ended');
