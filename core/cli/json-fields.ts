@@ -559,7 +559,7 @@ const declarations = {
       archived: flag.optional(),
       sealed: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-build-of-010). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {

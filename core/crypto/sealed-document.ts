@@ -1,5 +1,5 @@
 /**
- * Encrypts a JSON value with a passphrase (Argon2id) or a key (docs/spec/formats-files.md, "Sealed documents").
+ * Encrypts a JSON value with a passphrase (Argon2id) or a key (docs/spec/formats-files.md, "Encrypted documents").
  * Each encryption uses a fresh salt, so no AES-256-GCM key is reused. Errors never contain secrets.
  * The document's name and its file header are authenticated, so one document cannot be substituted for another.
  */

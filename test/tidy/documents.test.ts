@@ -35,7 +35,7 @@ test('the specification lists every kind', async () => {
   const services = Object.entries(serviceKinds).map(([name, home]) => row(linkOf(name), contentOf(name), home));
   const page = `# The documents of a home
 
-A home stores these kinds of [sealed document](formats-files.md#sealed-documents), and writes no others. It keeps a document of an unknown kind, also in backups. Each name links to its schema. \`npm test -- tidy/documents -u\` generates this page from \`core/sharing/document-kinds.ts\`.
+A home stores these kinds of [encrypted document](formats-files.md#encrypted-documents), and writes no others. It keeps a document of an unknown kind, also in backups. Each name links to its schema. \`npm test -- tidy/documents -u\` generates this page from \`core/sharing/document-kinds.ts\`.
 
 ## Members
 
