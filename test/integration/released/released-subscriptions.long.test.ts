@@ -51,11 +51,15 @@ async function expectInFleet(owner: Trader, ...hours: number[]): Promise<void> {
   await expect.poll(() => rowsInTable(owner.at('lathes')), patiently).toEqual(rows);
 }
 
-describe.each(['c9ea441', '61c4464', '91ee2ac'] as const)('on a network of %s', (release) => {
+describe.each([
+  ['0.1.0', 'c9ea441'],
+  ['0.2.0', '61c4464'],
+  ['0.3.0', '91ee2ac'],
+] as const)('on a network of %s', (version, release) => {
   const hasShares = release === '91ee2ac';
   const directions = [
-    [release, 'current'],
-    ['current', release],
+    [version, 'current', release],
+    ['current', version, 'current'],
   ] as const;
   const folder = mkdtempSync(join(tmpdir(), 'released-subscriptions-'));
   const network = join(folder, 'network');
@@ -113,7 +117,7 @@ describe.each(['c9ea441', '61c4464', '91ee2ac'] as const)('on a network of %s', 
       newTrader = await startTrader(newMember, current);
     });
 
-    describe.each(directions)('a %s owner and a %s buyer', (ownerProgram) => {
+    describe.each(directions)('a %s owner and a %s buyer', (_owner, _buyer, ownerProgram) => {
       // A released partner or network cannot take a sealed share.
       const unsealed = ownerProgram === 'current' ? ['--unsealed'] : [];
 
@@ -214,7 +218,7 @@ describe.each(['c9ea441', '61c4464', '91ee2ac'] as const)('on a network of %s', 
       await startNetwork(current);
     });
 
-    describe.each(directions)('a %s owner and a %s buyer', (ownerProgram) => {
+    describe.each(directions)('a %s owner and a %s buyer', (_owner, _buyer, ownerProgram) => {
       beforeAll(() => assignRoles(ownerProgram));
 
       test('deliver an added column at the old price', async () => {

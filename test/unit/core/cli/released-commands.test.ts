@@ -81,7 +81,12 @@ async function expectKept(name: string, promised: ReleasedCommand): Promise<void
   }
 }
 
-describe.each(['c9ea441', '61c4464', '91ee2ac', '502106e'])('since %s', (release) => {
+describe.each([
+  ['0.1.0', 'c9ea441'],
+  ['0.2.0', '61c4464'],
+  ['0.3.0', '91ee2ac'],
+  ['0.4.0', '502106e'],
+])('since %s', (_, release) => {
   test.for(Object.entries(commandsOf(release)))('%s keeps its arguments, flags and JSON fields', ([name, promised]) =>
     expectKept(name, promised),
   );

@@ -39,11 +39,11 @@ const filesIn = (path: string) =>
   );
 
 describe.each([
-  ['ffa6960/ada', 'datasets'],
-  ['ffa6960/carl', 'received'],
-  ['6e627a0/ada', 'datasets'],
-  ['6e627a0/carl', 'received'],
-])('%s/%s', (released, kind) => {
+  ['datasets', 'second', 'ffa6960/ada'],
+  ['received', 'second', 'ffa6960/carl'],
+  ['datasets', 'first', '6e627a0/ada'],
+  ['received', 'first', '6e627a0/carl'],
+])('the folder "%s" of the %s preview', (kind, _, released) => {
   test('keeps its content, keeps no plaintext or key, and is encrypted only once', async () => {
     const made = homeWith(released, kind);
     const content = await contentOf(made);
