@@ -1,6 +1,7 @@
 /**
- * Bundles the programs of the app's utility processes. The sample starts 14 of them, and a packaged app has no compile cache.
- * `npm run dev` runs them from source instead (scripts/dev/in-app.mjs).
+ * Bundles the programs that the desktop app runs in Electron's utility processes.
+ * Bundling makes them start faster, which matters because "Try with sample data" starts 14 of them, and a packaged app has no compile
+ * cache. `npm run dev` runs them from source instead (scripts/dev/in-app.mjs).
  */
 import { fileURLToPath } from 'node:url';
 import { bundlePrograms } from '../core/cli/build.ts';
@@ -8,7 +9,7 @@ import { begin, settle } from './build-output.ts';
 import { serviceKind } from './views.ts';
 
 const folder = fileURLToPath(new URL('../build/services', import.meta.url));
-/** A front exists only in a node, so it always runs as `node-role`. */
+/** The service `front` needs no program of its own. It exists only as part of a node, so the `node-role` program always runs it. */
 const programs = [...serviceKind.exclude(['front']).options, 'node-role', 'unseal', 'backup', 'connection-test'];
 
 await bundlePrograms(

@@ -20,7 +20,10 @@ const folders = {
   preload: join(root, 'build', 'app', 'preload'),
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
-/** The main process loads the command line, the prover, the ceremony, the share keeper and the sources from source, on demand. */
+/**
+ * Matches the modules that stay out of the main bundle, because the main process loads their source files on demand: the command line, and
+ * the processes for proving, the ceremony, the key share keeper and data sources.
+ */
 const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:prover|ceremony|keeper|source)-process)\.ts$/;
 
 if (import.meta.main) {

@@ -27,9 +27,10 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
   app.setPath('userData', join(app.getPath('userData'), 'headless'));
 
   const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
-  // This word ends Electron's switches, and is not part of the command (own-process.ts).
+  // A leading `--` marks the end of Electron's own switches, and is not part of the command (see own-process.ts).
   if (args[0] === '--') args.shift();
-  // Chromium starts only when the entry point has ended. A source never lets it end, which saves two thirds of its memory.
+  // Chromium starts only after the entry point has finished. The process for a data source runs until it is stopped, so awaiting it here
+  // keeps Chromium from starting. That saves two thirds of the process's memory.
   if (process.platform === 'linux' && args[0] === programWords.source) await run(args).catch(() => process.exit(1));
   let done = false;
   // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
@@ -49,6 +50,7 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
     });
 }
 
+/** The helper programs that Vouchsafe starts as child processes, keyed by the first argument that selects each of them. */
 const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
   [programWords.prover, () => (app.isPackaged ? importBundled('prover-process') : import('../core/adapters/proving/prover-process.ts'))],
@@ -79,7 +81,7 @@ function loadCommandLine(): Promise<typeof import('../core/cli/command-line.ts')
   return app.isPackaged ? importBundled('command-line') : import('../core/cli/command-line.ts');
 }
 
-/** A packaged app has the command line's bundle in its archive, beside the bundle of this file (build.ts). */
+/** Imports a module of the bundled command line. In a packaged app, that bundle lies beside the bundle of this file (see build.ts). */
 function importBundled<Module>(name: string): Promise<Module> {
   return import(new URL(`cli/${name}.js`, import.meta.url).href);
 }

@@ -57,7 +57,10 @@ import {
 
 const main = operationsIn('main');
 const mainEvenLocked = operationsIn('main', { whileLocked: true });
-/** A newcomer sees its file and tests the connection before it chooses how to protect its keys. */
+/**
+ * Declares channels that also work before the app is set up.
+ * A new user can thus inspect an invitation or network file, and test the connection, before choosing how to protect the keys.
+ */
 const mainAtFirstStart = operationsIn('main', { atFirstStart: true });
 const data = operationsIn('data');
 
@@ -85,7 +88,10 @@ const pendingLinkView = z.strictObject({
   target: z.union([z.strictObject({ about: aboutView }), z.strictObject({ listing: listingName })]),
 });
 export type PendingLinkView = z.infer<typeof pendingLinkView>;
-/** What the file of an invitation claims. The admission itself is a secret, and stays in the main process. */
+/**
+ * What the window may show of an invitation to a network, as the file states it.
+ * The admission (the operator's approval in advance) is a secret, so it stays in the main process.
+ */
 const networkInvitationView = z.strictObject({
   id: localId,
   networkName: line(80),
@@ -102,13 +108,16 @@ const pendingInvitationView = sharePlanView
   .extend(networkInvitationView.shape);
 export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 
-/** The invitation to a fleet. Its key stays in the main process. No view has the code, which the user must get from the maker. */
+/**
+ * What the window may show of a machine maker's invitation to its fleet. The invitation's key stays in the main process.
+ * The maker's code is in no view, because the user must get it from the maker.
+ */
 const fleetInvitationView = supplyView
   .pick({ maker: true, template: true, terms: true, machinesMax: true })
   .extend({ ...networkInvitationView.shape, isCompared: z.boolean() });
 export type FleetInvitationView = z.infer<typeof fleetInvitationView>;
 
-/** What the unsigned file of an invitation says. */
+/** Whether a share is sealed, and who can read it, according to the invitation file. That file is unsigned, so these are only claims. */
 const claimedSeal = pendingInvitationView.pick({ sealed: true, readers: true });
 export type ClaimedSeal = z.infer<typeof claimedSeal>;
 
@@ -139,7 +148,8 @@ export const contract = {
   'app.copy': mainEvenLocked.action(z.strictObject({ text: z.string().max(4096) }), done),
   'app.checkForUpdate': mainEvenLocked.task(nothing, z.strictObject({ version: z.string().max(40).nullable() })),
 
-  // Links and invitations that wait for the user. The first two calls work before the first start, and do nothing in a locked app.
+  // Links and invitations that wait for the user's decision.
+  // The first two calls work before the app is set up, and do nothing while it is locked.
   'app.links': mainEvenLocked.query(
     nothing,
     z.strictObject({
@@ -157,21 +167,34 @@ export const contract = {
   'link.networkFile': mainAtFirstStart.query(linkRef, fileView),
   /** Gives an invitation to a profile, which becomes the active one. */
   'link.accept': main.action(linkRef.extend({ profileId: localId }), shareView.pick({ shareId: true })),
-  /** Checks the code of an invitation to a fleet. Until then, nobody can join with it. */
+  /**
+   * Compares the code that the user got from the maker with a fleet invitation.
+   * The invitation cannot be used to join until the code has matched.
+   */
   'link.compareCode': mainAtFirstStart.action(linkRef.extend({ code: z.string().max(100) }), done),
   /** Like `link.accept`, for an invitation to a fleet. */
   'link.supply': main.action(linkRef.extend({ profileId: localId }), supplyView.pick({ supplyId: true })),
-  /** Gives the admission in an invitation to the active profile, whose application waits. */
+  /**
+   * Uses an invitation's admission (the operator's approval in advance) for the active profile, whose application to join is still pending.
+   */
   'link.admit': main.action(linkRef, done),
-  /** Moves the active profile's invitations to feeds and fleets into its delegate. */
+  /**
+   * Moves the active profile's invitations to feeds and fleets into its delegate, the second home that does the profile's unattended work.
+   */
   'link.handOver': main.action(nothing, done),
   /** Asks where to save a fleet's invitation, signed for one of the active profile's gateways. The path is null if the user cancels. */
   'link.saveForGateway': main.action(operations['supply.handOver'].request, z.strictObject({ path: line(4096).nullable() })),
-  /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
+  /**
+   * This channel and the next run `fleet.check` and `fleet.add` for the feed in an invitation file.
+   * They take the file, because the window must not see the feed's link.
+   */
   'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal })),
-  /** Also accepts the invitation. `shareId` is null if the profile buys that feed already. */
+  /** Adds the machine to the fleet, and accepts its invitation. `shareId` is null if the profile already buys that feed. */
   'link.addMachine': main.action(invitedMachine, z.strictObject({ shareId: shareView.shape.shareId.nullable() })),
-  /** Asks for a folder, and writes each customer's invitation there. `admits` needs the app that runs the network. Null if cancelled. */
+  /**
+   * Asks for a folder, and writes each customer's invitation there. `admits` works only if this app runs the network.
+   * Returns null if the user cancels.
+   */
   'customer.inviteAll': main.task(
     operations['customer.invite'].request
       .omit({ customer: true })
@@ -211,7 +234,7 @@ export const contract = {
       realName: line(200).trim().min(1),
       contact: line(300).trim().min(1),
       roles: z.array(roleName).min(1),
-      /** `invitation` is the id of a waiting invitation. The application carries its admission, if it has one. */
+      /** `invitation` is the id of a pending invitation. If that invitation has an admission, it is sent with the application to join. */
       network: z.union([z.strictObject({ file: fileToken }), z.strictObject({ own: localId }), z.strictObject({ invitation: localId })]),
       /**
        * If true, the app asks for an existing recovery phrase in the secret window.
@@ -223,9 +246,12 @@ export const contract = {
   ),
   /** Restores a profile from its recovery phrase. The network supplies the name, the contact and the roles. */
   'profile.restore': main.task(z.strictObject({ file: fileToken }), z.strictObject({ profileId: localId })),
-  /** Puts aside the active profile's ended delegate. The next source or subscription creates a new one. */
+  /** Archives the active profile's delegate after that delegate has ended. The next source or subscription creates a new delegate. */
   'profile.replaceDelegate': main.action(nothing, done),
-  /** Asks for a further role, also after a refusal. If this installation runs the network, it approves at once. */
+  /**
+   * Applies for an additional role, even if an earlier application was refused.
+   * If this installation runs the network, the role is approved at once.
+   */
   'profile.addRole': main.task(z.strictObject({ role: roleName }), roleRequestView, { cancellable: false }),
   /** Asks for a folder and a passphrase, and saves a new delegate's home there. Returns null if the user cancels. */
   'profile.addGateway': main.task(
@@ -237,7 +263,10 @@ export const contract = {
   'profile.rename': main.action(z.strictObject({ profileId: localId, name }), appView),
   /** Describes the active profile's network file. It contacts nobody. */
   'network.file': main.query(nothing, networkFileView),
-  /** The network's codes in the files that this installation has saved for a share without a partner, newest first. */
+  /**
+   * For a share that has no partner yet, returns the network's code from each invitation file that this installation has saved, newest
+   * first.
+   */
   'share.networkCodes': main.query(shareView.pick({ shareId: true }), z.array(line(40))),
   'profile.showPhrase': main.action(nothing, done),
   'profile.rehearsePhrase': main.action(nothing, z.strictObject({ correct: z.boolean() })),

@@ -28,7 +28,7 @@ export function inLanguage(message: LocalizedText, language: Language): string {
   return spoken(message, speech[language]);
 }
 
-/** A message names the option of a command in brackets, such as " (--replace)". The app has its own controls for these. */
+/** Removes hints at command-line options, such as " (--replace)", from a message. The app has its own controls for these options. */
 const withoutFlags = (template: string) => template.replaceAll(/ \(--[a-z-]+\)/g, '');
 
 function speechOf(language: Language): Speech {

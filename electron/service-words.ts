@@ -1,4 +1,4 @@
-/** The names of the services in messages to the user. */
+/** Gives each kind of background service a translatable name, for error messages to the user. */
 import { type Sentence, say, verbatim } from '../core/base/sentence.ts';
 
 const words: Readonly<Record<string, Sentence>> = {

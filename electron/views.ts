@@ -30,7 +30,7 @@ export type ServiceKind = z.infer<typeof serviceKind>;
 
 /**
  * A utility process. The state `failing` means that the process could not start, or that it crashed too often.
- * A failing process is not restarted automatically.
+ * Calls to it then fail at once. After crashes, the supervisor keeps trying to restart it.
  */
 export const serviceView = z.strictObject({
   id: line(100),
@@ -64,7 +64,7 @@ export const profileView = z.strictObject({
   phraseUnseen: z.boolean(),
   /** Whether the profile automatically imports new files from a folder. */
   watchesFolder: z.boolean(),
-  /** The pseudonym of the profile's sources, feeds and subscriptions. Null until the profile has one of them. */
+  /** The address of the profile's delegate, which runs its sources, feeds and subscriptions. Null until the profile has one of those. */
   delegate: address.nullable(),
 });
 export type ProfileView = z.infer<typeof profileView>;
@@ -103,7 +103,7 @@ export const settingsView = z.strictObject({
   startNetworks: z.boolean(),
   /** Whether the app keeps proving the readings of published datasets while it is locked. These proofs do not need the profile's keys. */
   proveWhileLocked: z.boolean(),
-  /** Whether sources, feeds and subscriptions go on while the app is locked. Their own key then stays in memory. */
+  /** Whether sources, feeds and subscriptions keep running while the app is locked. The key of their delegate then stays in memory. */
   keepRunning: z.boolean(),
   startAtLogin: z.boolean(),
   /** Whether networks and delegates start without an unlock. It has no effect while a passphrase is set. */
@@ -124,7 +124,7 @@ const collectingCounts = z.strictObject({
   troubled: z.int(),
 });
 export type CollectingCounts = z.infer<typeof collectingCounts>;
-/** What a vault or a delegate tells the main process. */
+/** The counts of running work that a profile's processes report to the main process. */
 export const collectingReport = collectingCounts.extend({ keepsAwake: z.boolean() });
 export type CollectingReport = z.infer<typeof collectingReport>;
 export const appView = z.strictObject({
@@ -142,11 +142,14 @@ export const appView = z.strictObject({
   /** Whether `validator.list` has an entry. */
   hasValidators: z.boolean(),
   settings: settingsView,
-  /** Sums over all profiles, or null for none. `isUnknown` means that a delegate has not run since the app started. */
+  /**
+   * Counts of background work, summed over all profiles, or null if there is none.
+   * `isUnknown` means that some counts are missing, because a delegate has not run since the app started.
+   */
   collecting: z.strictObject({
     running: collectingCounts.nullable(),
     stopped: collectingCounts.nullable(),
-    /** What goes on only while the app is unlocked. */
+    /** The work that continues only while the app is unlocked. */
     waiting: tradeCounts,
     isUnknown: z.boolean(),
   }),
@@ -183,7 +186,7 @@ export const networkFileView = z.strictObject({
 export const inspectionView = contentView.extend({ file: fileView });
 export type InspectionView = z.infer<typeof inspectionView>;
 
-/** A cell holds text, a signed amount, or a time that is shown as a date. */
+/** An account statement. Each of its cells holds text, a signed amount, or a time that is shown as a date. */
 export { type StatementView, statementView } from '../core/operations/statement-file.ts';
 
 // The catalogue, terms of use, and where data comes from

@@ -1,9 +1,12 @@
-/** Finds the region of an S3-compatible service in its endpoint. */
+/** Derives the region of an S3-compatible storage service from its endpoint URL, so the user does not have to enter it. */
 
-/** Services without regions accept this one. */
+/** The fallback region. Services that have no regions accept it. */
 const DEFAULT_REGION = 'us-east-1';
 
-/** Only known providers count, because the host name of a company's own server need not match its region. */
+/**
+ * Patterns that extract the region from the host names of known providers.
+ * Other hosts are not parsed, because the name of a company's own server need not match its region.
+ */
 const regionInHost = [
   /[.-]((?:us-gov|[a-z]{2}|eusc-[a-z]{2})-[a-z]+-\d+)\.(?:vpce\.)?amazonaws\.(?:com|com\.cn|eu)$/,
   /^s3[.-]([a-z\d-]+)\.(?:backblazeb2\.com|wasabisys\.com|scw\.cloud|ionoscloud\.com|(?:io\.|perf\.)?cloud\.ovh\.(?:net|us))$/,

@@ -17,7 +17,8 @@ export function isHex(text: unknown): text is Hex {
 }
 
 export function toHex(bytes: Uint8Array): Hex {
-  // Appending is fastest for a hash. For longer data it builds a chain of pieces that is slow to read.
+  // String concatenation is fastest for short input, such as a hash.
+  // For longer input it builds a string of many pieces that is slow to read, so decode a buffer instead.
   if (bytes.length > 64) return `0x${decoder.decode(new Uint16Array(bytes).map((byte) => digitsOfByte[byte] as number))}`;
   let text = '0x';
   for (let index = 0; index < bytes.length; index++) text += hexOfByte[bytes[index] as number];

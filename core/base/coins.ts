@@ -16,30 +16,41 @@ export function formatCoins(wei: bigint): string {
   return `${wei / weiOfCoin}${fraction === '' ? '' : `.${fraction}`}`;
 }
 
-/** What free data costs on the chain. The market takes no lower price, because the deposit would be zero. */
+/**
+ * The nominal price of free data on the chain. The market contract accepts no lower price, because the owner's deposit would then be zero.
+ */
 export const PRICE_MIN_WEI = 10n;
 
-/** What an authority sends to an account without coins. It pays for ten million free deliveries, and rounds to zero. */
+/**
+ * The tiny amount that a network's authority sends to an account without coins, so it can pay the nominal price of free data.
+ * It covers ten million free deliveries, and is displayed as zero.
+ */
 export const ALLOWANCE_WEI = 10n ** 8n;
 
-/** Whether a price on the chain means free. It is negative in a buyer's statement, and 0 in a view that does not know it. */
+/**
+ * Returns whether a price on the chain is the nominal price of free data.
+ * Its negative counts too, because a buyer's statement negates prices. Zero does not count, because views use it for an unknown price.
+ */
 export function isFree(price: bigint | string): boolean {
   return BigInt(price) === PRICE_MIN_WEI || BigInt(price) === -PRICE_MIN_WEI;
 }
 
-/** Rounds half away from zero to six decimal places. An amount below 0.0001 coins keeps nine, and the cost of free data vanishes. */
+/**
+ * Rounds an amount for display to six decimal places of a coin, half away from zero. An amount below 0.0001 coins keeps nine places.
+ * The nominal price of free data rounds to zero.
+ */
 export function roundedWei(wei: bigint): bigint {
   if (wei < 0n) return -roundedWei(-wei);
   const step = wei < weiOfCoin / 10_000n ? 10n ** 9n : 10n ** 12n;
   return ((wei + step / 2n) / step) * step;
 }
 
-/** Whether people see a balance as zero. It then pays only for free data. */
+/** Returns whether a balance is displayed as zero. Such a balance can pay only for free data. */
 export function roundsToZero(wei: bigint | string): boolean {
   return roundedWei(BigInt(wei)) === 0n;
 }
 
-/** Formats an amount for people. JSON, CSV, input fields and suggested commands need {@link formatCoins}. */
+/** Formats a rounded amount for display. JSON, CSV, input fields and suggested commands need the exact {@link formatCoins}. */
 export function roundedCoins(wei: bigint | string): string {
   return formatCoins(roundedWei(BigInt(wei)));
 }

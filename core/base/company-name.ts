@@ -1,4 +1,8 @@
-/** Decides which texts can be a confirmed name (docs/spec/names.md). */
+/**
+ * Validates the company name that a member asks the network's authorities to confirm for its pseudonym (docs/spec/names.md).
+ * Other members rely on such a name, so it must not contain invisible characters.
+ * This file also detects names that mix alphabets, which could imitate another company's name.
+ */
 import { AppError } from './app-error.ts';
 import { isVisibleName, withoutJoiners } from './names.ts';
 import { say } from './sentence.ts';
@@ -27,10 +31,16 @@ export function companyName(typed: string): string {
   });
 }
 
-/** Matches all but the usual Latin letters, accents and punctuation. No table of look-alikes is complete. */
+/**
+ * Matches every character except the usual Latin letters, accents and punctuation.
+ * It lists what is allowed, because no list of look-alike characters is complete.
+ */
 const rareBesideLatin = /[^ -\u017f\u2010-\u201fƏəẞ€\p{sc=Inherited}]/u;
 
-/** Whether Latin, Cyrillic or Greek letters stand beside another script. Beside Latin, phonetic letters and symbols count as one. */
+/**
+ * Returns whether a name mixes Latin, Cyrillic or Greek letters with another script.
+ * In a Latin name, phonetic letters and unusual symbols also count as another script.
+ */
 export function mixesScripts(name: string): boolean {
   const decomposed = name.normalize('NFKD');
   if (/\p{sc=Latin}/u.test(decomposed)) return rareBesideLatin.test(decomposed);

@@ -1,7 +1,8 @@
 /**
- * The plain settings of a feed: whole numbers that the listing does not show, and that the owner can change at any time.
- * The requests, the stored feed, its view, the flags, the JSON and the app's fields follow from this table.
- * This file imports nothing, so `--help` can use it.
+ * Declares the simple numeric settings of a feed, which sells a machine's readings period by period, for example hourly.
+ * These settings are not part of the feed's public listing, so the owner can change them at any time.
+ * The request schemas, the stored feed, its view, the command-line flags, the JSON output and the app's fields are all derived from this
+ * table. This file imports nothing, so `--help` can use it.
  */
 
 export const WAIT_SECONDS_MAX = 30 * 86_400;
@@ -9,13 +10,13 @@ export const WAIT_SECONDS_MAX = 30 * 86_400;
 export interface FeedSetting {
   readonly flag: string;
   readonly help: string;
-  /** A flag takes seconds as a length such as `5min`, and everything else as a number. */
+  /** If the unit is seconds, the flag accepts a duration such as `5min`. Otherwise it accepts a plain number. */
   readonly unit?: 'seconds' | 'days';
-  /** Feeds that were stored without the setting get it too. */
+  /** The default, which also applies to feeds that were stored without this setting. */
   readonly default: number;
   readonly least: number;
   readonly most?: number;
-  /** What the app offers. */
+  /** The values that the app's form offers. */
   readonly choices: readonly number[];
 }
 
@@ -48,7 +49,7 @@ export const feedSettingTable = {
   },
 } satisfies Record<string, FeedSetting>;
 
-/** Only a feed without conditions has this setting. */
+/** How long to wait for missing readings. This setting exists only for feeds that promise no conditions on their data. */
 export const gapWaitSetting: FeedSetting = {
   flag: '--gap-wait',
   help: "for a machine without conditions: send a period that lacks readings this long after the period's end",
@@ -66,7 +67,7 @@ export function mapFeedSettings<Value>(map: (setting: FeedSetting, name: FeedSet
   return Object.fromEntries(feedSettingList.map(([name, setting]) => [name, map(setting, name)])) as Record<FeedSettingName, Value>;
 }
 
-/** Writes a value as its flag takes it. */
+/** Formats a value in the syntax of its command-line flag, such as `5min`. */
 export function settingText({ unit }: FeedSetting, value: number): string {
   if (unit !== 'seconds') return String(value);
   if (value === 0 || value % 60 !== 0) return `${value}s`;

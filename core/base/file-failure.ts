@@ -1,11 +1,16 @@
-/** Finds out why work on a file has failed. Advice names the disk only if the system has reported a fault of the disk. */
+/**
+ * Classifies the file errors of Node, SQLite and LevelDB by their system error code, such as `ENOSPC`, and chooses the advice for the user.
+ * The advice blames the disk only if the operating system has reported a disk problem.
+ */
 import { AppError } from './app-error.ts';
 import { type Sentence, say } from './sentence.ts';
 
-/** The system's names for SQLite's result codes. 4874 means that not even the index of the write-ahead log fits. */
+/** Maps SQLite's result codes to system error codes. 4874 means that the disk has no room even for the index of the write-ahead log. */
 const sqliteReasons: Readonly<Record<number, string>> = { 3: 'EACCES', 8: 'EROFS', 10: 'EIO', 13: 'ENOSPC', 14: 'EACCES', 4874: 'ENOSPC' };
 
-/** LevelDB reports only the system's words. The second spelling is that of Windows. */
+/**
+ * LevelDB reports only the operating system's error message, so these patterns map messages to codes. They include the wording of Windows.
+ */
 const levelReasons: readonly (readonly [RegExp, string])[] = [
   [/No space left|not enough space|quota exceeded/i, 'ENOSPC'],
   [/Read-only file system|write protected/i, 'EROFS'],
@@ -14,7 +19,9 @@ const levelReasons: readonly (readonly [RegExp, string])[] = [
   [/Too many open files/i, 'EMFILE'],
 ];
 
-/** Returns the system's name for a failure, such as `ENOSPC`. Returns undefined if the failure is not the system's. */
+/**
+ * Returns the system error code of a failure, such as `ENOSPC`. Returns undefined if the failure did not come from the operating system.
+ */
 export function systemReason(error: unknown): string | undefined {
   if (error instanceof AppError) return undefined;
   const { code, errcode, message, cause } = Object(error) as NodeJS.ErrnoException & { errcode?: number };
@@ -28,7 +35,7 @@ export function isDiskFull(error: unknown): boolean {
   return ['ENOSPC', 'EDQUOT'].includes(String(systemReason(error)));
 }
 
-/** Returns the system's name for a failure, or otherwise the failure's own message. */
+/** Returns the system error code of a failure, or the error's message if there is no such code. */
 export function reasonOf(error: unknown): string {
   return systemReason(error) ?? (error instanceof Error ? error.message : String(error));
 }

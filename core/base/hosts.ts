@@ -1,4 +1,7 @@
-/** An IPv6 address has brackets in URLs and before a port. Sockets, certificates and lists of validators take it without them. */
+/**
+ * Helpers for formatting and checking host names and IP addresses. An IPv6 address needs brackets in a URL and before a port (`urlHost`).
+ * Sockets, certificates and lists of validators take it without brackets (`bareHost`).
+ */
 
 export function bareHost(host: string): string {
   return host.replace(/^\[(.*:.*)\]$/, '$1');
@@ -20,8 +23,8 @@ export function isDialable(host: string): boolean {
 }
 
 /**
- * Returns the places that a firewall must allow: each `host:port` once, and neighbouring ports as `host:first-last`.
- * The rest of a URL is left out, because it can hold the key of a hosted service.
+ * Returns the addresses that a firewall must allow for these URLs: each `host:port` once, and consecutive ports as `host:first-last`.
+ * The rest of each URL is omitted, because it can contain the API key of a hosted service.
  */
 export function hostsAndPorts(urls: readonly string[]): string[] {
   const parsed = urls.map((url) => new URL(url));

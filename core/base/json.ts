@@ -1,6 +1,9 @@
 /** Parses JSON that may be invalid. */
 
-/** Returns undefined if the text is missing or is not JSON. No JSON text has that value, so the caller's schema refuses it. */
+/**
+ * Returns the parsed value, or undefined if the text is missing or is not JSON.
+ * Valid JSON never parses to undefined, so the caller can pass the result straight to a schema, which refuses it.
+ */
 export function tryParseJson(text = '', reviver?: (name: string, value: unknown) => unknown): unknown {
   try {
     return JSON.parse(text, reviver);

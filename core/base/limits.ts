@@ -1,6 +1,6 @@
 /** The limits that are common to files, forms and messages. */
 
-/** Maximum number of proxies in a network. */
+/** Maximum number of proxies (storage nodes) in a network. */
 export const proxiesMax = 32;
 /** Maximum length of a network's name, in UTF-16 code units. */
 export const networkNameMax = 80;
@@ -16,5 +16,8 @@ export const authoritiesMax = 15;
 export const groupsMin = 4;
 export const groupMembersMin = 3;
 
-/** The session token of a bucket's temporary keys. It is sent in a header, and Amazon S3 accepts 8 KB of headers. */
+/**
+ * Maximum length of the session token of an S3 bucket's temporary credentials.
+ * The token is sent in a header, and Amazon S3 accepts 8 KB of headers.
+ */
 export const sessionTokenLengthMax = 8192;

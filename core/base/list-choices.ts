@@ -1,4 +1,10 @@
-/** What a source can make of a long list in a message. This file imports nothing, so `--help` can show the choices. */
+/**
+ * The ways to interpret a long array of values in a machine's message, as offered by the `--lists` flag.
+ * This file imports nothing, so `--help` can show the choices.
+ */
 
-/** With `samples`, the message's time is that of the first entry. With `samples-before`, it is that of the last. */
+/**
+ * `samples` reads the array as consecutive readings that begin at the message's time, and `samples-before` as readings that end at that
+ * time. `positions` makes a separate series of each array position. `skip` ignores the array.
+ */
 export const listChoices = ['samples', 'samples-before', 'positions', 'skip'] as const;

@@ -1,4 +1,7 @@
-/** Decides which invisible characters the name of a person or a company may contain, and which names look alike. */
+/**
+ * Guards against names of people or companies that imitate other names. This file decides which invisible characters a name may contain,
+ * cleans up unconfirmed names for display, and detects names that look alike.
+ */
 
 const joiningLetter = String.raw`(?=[\p{L}\p{M}])[\p{scx=Arabic}\p{scx=Syriac}\p{scx=Nko}\p{scx=Mongolian}]`;
 /** The sign that removes a consonant's vowel, in the scripts of South and Southeast Asia. */
@@ -32,8 +35,8 @@ export function withoutJoiners(text: string): string {
 export const PRIVATE_NAME_LENGTH_MAX = 80;
 
 /**
- * Returns the part of a sender's own name that is safe to show. It may be empty.
- * Brackets, quotation marks and symbols are left out, because they could imitate the seal or the note of a confirmed name.
+ * Cleans up the unconfirmed name that a sender gives itself, so that it is safe to show. The result may be empty. Brackets, quotation marks
+ * and symbols are removed, because they could imitate the check mark or the note that the app shows beside a confirmed name.
  */
 export function claimedName(text: string): string {
   const plain = withoutJoiners(text.normalize('NFKC'))
@@ -81,14 +84,18 @@ export function nameSkeleton(name: string): string {
   return appearance(name.normalize('NFKD').toUpperCase());
 }
 
-/** Compares twice, because the two cases of a letter can resemble different letters: the Greek nu looks like N or v. */
+/**
+ * Returns whether two names look alike. It compares them both as written and in upper case, because the two cases of a letter can resemble
+ * different letters: the Greek nu looks like N or v.
+ */
 export function looksAlike(left: string, right: string): boolean {
   return appearance(left) === appearance(right) || nameSkeleton(left) === nameSkeleton(right);
 }
 
 function appearance(name: string): string {
   const plain = (text: string) => text.replace(/./gu, (character) => plainLetters.get(character) ?? character);
-  // Decomposing uncovers some look-alikes, and turns others into unlike letters.
+  // Replace look-alikes both before and after Unicode decomposition, because decomposing reveals some look-alikes and turns others into
+  // letters that look different.
   return plain(plain(name).normalize('NFKD'))
     .toLowerCase()
     .replace(/[^\p{L}\p{M}\p{N}]|[\p{Lm}\p{Default_Ignorable_Code_Point}\p{sc=Inherited}]/gu, '')

@@ -1,4 +1,4 @@
-/** Finds the names that a user may have meant. */
+/** Builds the "did you mean" part of an error message, when a user has typed a name that does not exist. */
 
 import { listed, type Sentence, say } from './sentence.ts';
 

@@ -6,13 +6,16 @@
 export interface Clock {
   /** Returns the milliseconds since 1970-01-01 UTC. */
   nowMs(): number;
-  /** Returns the time since the computer's start, including sleep. A clock without it is trusted, however it moves. */
+  /**
+   * Returns the time since the computer started, including sleep.
+   * It is used to detect jumps of the clock, so a clock without this method is always trusted.
+   */
   uptimeMs?(): number;
   /** Returns a value that differs after each start of the computer. */
   bootId?(): string;
 }
 
-/** Reads a clock for durations. Setting the time does not move it. */
+/** Returns a time for measuring durations. It uses the uptime if the clock has one, because setting the date does not affect the uptime. */
 export function steadyMs(clock: Clock): number {
   return clock.uptimeMs?.() ?? clock.nowMs();
 }

@@ -1,8 +1,11 @@
-/** Restarts a process or service that has failed. It never gives up, because most causes pass (docs/spec/background-work.md). */
+/**
+ * Restarts a failed process or service with exponential backoff.
+ * It never gives up, because most causes of failure are temporary (docs/spec/background-work.md).
+ */
 import type { Timers } from './ports.ts';
 
 const pauseMs = { first: 250, max: 30_000 };
-/** A run of this length ends a series of failures. */
+/** After a restart has lasted this long without a failure, the backoff is reset. */
 const STABLE_MS = 20_000;
 
 export class Restarter {

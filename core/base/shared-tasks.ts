@@ -1,12 +1,15 @@
-/** Lets concurrent callers share one run of the same work, although each of them can cancel. */
+/**
+ * Deduplicates concurrent work: callers that ask for the same key share one running task.
+ * Each caller can cancel on its own, and the task is aborted only when all callers have cancelled.
+ */
 
 type Work<Result> = (signal: AbortSignal) => Promise<Result>;
 
 /**
- * Joins the task that runs for `key` in `scope`, or starts `work`. A scope is an object that the callers share, such as an open home.
- * All callers get the task's result or its error, and neither is remembered after the task has ended.
- * A cancelled caller leaves at once with `signal.reason`, and the task goes on for the others.
- * The last caller instead cancels the task and waits for its end, so no task outlives its callers.
+ * Joins the task that is running for `key` in `scope`, or starts `work`. A scope is any object that the callers share, such as an open
+ * home. All callers get the task's result or its error, and neither is cached after the task has ended.
+ * If a caller cancels, its promise rejects at once with `signal.reason`, and the task continues for the others.
+ * If the last caller cancels, it aborts the task and waits for it to end, so no task outlives its callers.
  */
 export type SharedTasks<Result> = (scope: object, key: string, signal: AbortSignal | undefined, work: Work<Result>) => Promise<Result>;
 
@@ -27,7 +30,7 @@ export function createSharedTasks<Result>(): SharedTasks<Result> {
   };
 }
 
-/** If a cancelled task with the same key is still running, the work begins after its end. */
+/** Starts a new task. If a cancelled task with the same key is still running, the new work waits until that task has ended. */
 function start<Result>(tasks: Map<string, Task<Result>>, key: string, work: Work<Result>): Task<Result> {
   const controller = new AbortController();
   const result = Promise.allSettled([tasks.get(key)?.result])

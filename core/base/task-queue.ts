@@ -1,6 +1,11 @@
-/** The queue for asynchronous steps that must not all run at once. */
+/**
+ * Helpers that limit how many asynchronous steps run at once: a queue that also serves as a mutex, a mutex for each key, and a `map` with
+ * limited concurrency.
+ */
 
-/** Runs a step when its turn comes. A step that fails rejects only its own promise, and the queue goes on. */
+/**
+ * Queues a step, and resolves to its result. A step that fails rejects only its own promise, and the queue continues with the next step.
+ */
 export interface TaskQueue {
   <Result>(step: () => Promise<Result>): Promise<Result>;
   /** Resolves when all steps that are in the queue now have ended. Never rejects. */

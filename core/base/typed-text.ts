@@ -29,7 +29,7 @@ export function typedHex(text: string, byteLength: number): Hex | null {
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;
 }
 
-/** A shorter beginning of an id could be a slip, such as the number of a row. */
+/** The minimum number of digits with which a user can abbreviate an id. Fewer digits could be a mistake, such as a row number. */
 export const PREFIX_DIGITS_MIN = 4;
 
 /** Returns the digits of a typed id or of its beginning, in lower case. `0x` is optional. Returns null for any other text. */

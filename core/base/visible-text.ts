@@ -31,7 +31,10 @@ export function visibleJson(json: string): string {
   );
 }
 
-/** Makes one file name of untrusted text. The name is not a path, a hidden file, an option or a device, and it may be empty. */
+/**
+ * Turns untrusted text into a safe file name. The result cannot be a path, a hidden file, a command-line option or a Windows device name.
+ * It may be empty.
+ */
 export function plainFileName(text: string): string {
   return visibleLine(text)
     .replace(/[/\\:*?"<>|\ufffd]/g, '_')

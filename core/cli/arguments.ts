@@ -61,7 +61,10 @@ export function timeArgument(text: string, option: string, edge: 'start' | 'end'
   return valueOrThrow(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
 }
 
-/** Returns the first millisecond after a range. A date alone belongs to the range, and a time does not. */
+/**
+ * Parses the end of a time range, and returns the first millisecond after the range.
+ * A date without a time is included in the range, but an exact time is not.
+ */
 export function endArgument(text: string, option: string, zone?: Zone): number {
   const { atMs } = timeArgument(text, option, 'end', zone);
   return atMs === timeArgument(text, option, 'start', zone).atMs ? atMs : atMs + 1;
@@ -76,7 +79,7 @@ export function zoneArgument(text: string, option: string): Zone {
   return valueOrThrow(readZone(text), text, option, 'a name such as Europe/Berlin, an offset such as +01:00, or UTC');
 }
 
-/** Repeats a typed time in words that have one meaning, such as `31 March 2024, 23:59:59.999 UTC`. */
+/** Formats a time unambiguously, so that the user can check how the input was read: for example, `31 March 2024, 23:59:59.999 UTC`. */
 export function describeTime(atMs: number): string {
   const day = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' }).format(atMs);
   return `${day}, ${new Date(atMs).toISOString().replace(/^.*T|(?:\.000)?Z$/g, '')} UTC`;

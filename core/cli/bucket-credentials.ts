@@ -1,4 +1,7 @@
-/** Asks for the keys of a bucket, unless the user names an AWS profile. They never come from arguments or the environment. */
+/**
+ * Reads the credentials for an S3-compatible storage bucket from the terminal or a file descriptor, unless the user names an AWS profile.
+ * The keys are never taken from command arguments or environment variables.
+ */
 import { readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { isAppError } from '../base/app-error.ts';
 import { sessionTokenLengthMax } from '../base/limits.ts';

@@ -1,4 +1,4 @@
-/** Defines the options that go with a bucket's `--endpoint`. */
+/** Defines the options that are shared by the commands that connect to an S3-compatible storage bucket with `--endpoint`. */
 import type { Command } from 'commander';
 
 export interface BucketOptions {

@@ -1,7 +1,8 @@
 /**
- * Bundles the command line, because loading hundreds of modules one by one would take a third of a short command's time.
- * A node's roles, the prover, the share keeper and the sources start from the bundle too, which saves each of them time and memory.
- * Threads and a ceremony's job run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
+ * The build script that bundles the command line, because loading hundreds of modules one by one would take a third of a short command's
+ * time. Most child processes also start from the bundle, which saves them time and memory: a node's services, the prover, the keeper of the
+ * key share, and the connections to machines. Worker threads and the job that makes proving keys run from source. `core/cli/main.ts` also
+ * runs without this bundle, with exact stack traces.
  */
 
 import { readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -40,13 +41,13 @@ const chunks = [
   chunkOf('trades', 'services/member/history/trades/handlers.ts'),
 ];
 
-/** Throws for a file that has moved, which would otherwise make commands slower without notice. */
+/** Defines a chunk by its files. Throws if a file has moved, which would otherwise make commands slower without notice. */
 function chunkOf(name: string, ...files: string[]) {
   const paths = files.map((file) => realpathSync(join(core, file)));
   return { name, test: (id: string) => paths.includes(normalize(id)) };
 }
 
-/** A service that was started from an earlier build still loads its chunks. */
+/** The number of earlier builds to keep, because a running service still loads chunks from the build that started it. */
 const BUILDS_KEPT = 5;
 
 if (import.meta.main) await buildForCheckout();
@@ -81,7 +82,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     preserveEntrySignatures: 'allow-extension',
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
-    // Only a provider of ethers that Vouchsafe does not use imports this copy of ws.
+    // Let the bundler drop this copy of `ws`. It is imported only by an ethers provider that Vouchsafe does not use.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
     plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), ...finishedJson()],
   });
@@ -113,7 +114,10 @@ function bundledChildren(): Plugin {
   return { name: 'bundled-children', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
-/** Replaces two modules with the data that commands use of them, so that no command builds the schemas of all others. */
+/**
+ * Replaces json-help.ts and json-fields.ts with their precomputed data, so that a command does not build the JSON schemas of all commands
+ * when it starts.
+ */
 function finishedJson(): Plugin[] {
   const finished = (id: RegExp, name: string, data: object): Plugin => ({
     name,
@@ -131,7 +135,10 @@ function plainHttp(): Plugin {
   };
 }
 
-/** mcl-wasm decodes its WebAssembly with one callback for each byte. Without a match, the package stays as it is. */
+/**
+ * Makes mcl-wasm decode its WebAssembly with `Buffer`, instead of one slow callback per byte.
+ * If the expected code is not found, the package is left unchanged.
+ */
 function nativeBase64(): Plugin {
   const slow = 'Uint8Array.from(atob(wasmBase64), function (c) { return c.charCodeAt(0); })';
   return {

@@ -1,4 +1,7 @@
-/** Assembles and runs the command line. */
+/**
+ * Builds the `vouchsafe` command from all its subcommands, using the library `commander`, and runs it.
+ * This file also adds what all commands share: the `--json` option, the set-up before each action, and the reporting of errors.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -96,7 +99,10 @@ export function commandLine(): Command {
   return program;
 }
 
-/** A command that names a node's folder runs on that node's computer, which may be unable to reach the node's public name. */
+/**
+ * If a command names the folder of a node (a company's server), connects to that node locally.
+ * The command runs on the node's own computer, which may be unable to reach the node's public name.
+ */
 async function reachOwnNodeLocally(command: Command): Promise<void> {
   // `validator` takes several homes.
   const { home = [], networkHome = [] } = command.opts<{ home?: string | string[]; networkHome?: string }>();
@@ -104,7 +110,10 @@ async function reachOwnNodeLocally(command: Command): Promise<void> {
   for (const folder of nodes) (await import('../services/company/own-port.ts')).routeToOwnNode(folder);
 }
 
-/** Adds the shared options and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
+/**
+ * Adds the shared options, and the expansion of `~` in paths, to every command.
+ * Also makes the `commander` library throw an error instead of exiting the process.
+ */
 function addSharedRules(command: Command): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   addHomeVariable(command);
@@ -114,7 +123,7 @@ function addSharedRules(command: Command): void {
   command.configureOutput({
     writeOut: (text) => invocation().terminal.stdout.write(text),
     writeErr: (text) => invocation().terminal.stderr.write(text),
-    // A usage error repeats an argument, which may be the name of a received file.
+    // Print usage errors through `warn`, because they repeat an argument that may be untrusted, such as the name of a received file.
     outputError: (text) => warn(...text.trimEnd().split(/\n(?=\(Did you mean)/)),
   });
   expandHomeFolder(command);
@@ -125,7 +134,7 @@ function addSharedRules(command: Command): void {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   preventCoreFiles();
   watchOutput();
-  // Node would print the error's message as it is, and the message may quote another member.
+  // Print uncaught errors ourselves. Node would print the message unfiltered, and it may contain text from another member.
   process.on('uncaughtException', (error) => {
     printError(error);
     process.exit(1);

@@ -1,6 +1,7 @@
 /**
- * A command can have several spellings, but it has one name. Tables such as json-fields.ts use that name as their key.
- * Commander's `alias` gives a second spelling within one group, and {@link alsoUnder} gives one in another group.
+ * Helpers for commands that can be typed in several ways, such as `member list` and `pkg list`.
+ * Each command has one canonical name, which tables such as json-fields.ts use as their key.
+ * Commander's `alias` adds a spelling within the same group of commands, and {@link alsoUnder} adds one in another group.
  */
 import type { Command } from 'commander';
 
@@ -23,7 +24,7 @@ export function alsoUnder(group: Command, origin: Command, names: readonly strin
   group.configureHelp({
     subcommandDescription: (command) => (command.parent === origin ? `the same as \`${fullName(command)}\`` : command.description()),
   });
-  // A command reads the options of its own parents only, so it would miss the flag in `pkg --json list`.
+  // Pass `--json` down explicitly. A command reads only the options of its real parents, so it would miss the flag in `pkg --json list`.
   group.hook('preSubcommand', (_, command) => {
     if (group.opts().json) command.setOptionValue('json', true);
   });

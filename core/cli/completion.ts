@@ -39,7 +39,10 @@ function completionsOf(command: Command, path: string): Completions[] {
   ];
 }
 
-/** An alias with the name's first letter is left out, because Tab would stop where the two differ. */
+/**
+ * Returns a command's name and aliases for completion.
+ * An alias that starts with the same letter as the name is left out, because Tab would stop where the two differ.
+ */
 function offeredNames(command: Command): string[] {
   const name = command.name();
   return [name, ...command.aliases().filter((alias) => alias[0] !== name[0])];

@@ -1,4 +1,7 @@
-/** Warns the user of an installed command that a new home's keys are handled by a third party's build of Electron (docs/manual/install.md). */
+/**
+ * If the official Electron cannot be downloaded during installation, the `vouchsafe` command may fall back to an older build from a third
+ * party (docs/manual/install.md). This module warns the user who creates a home on that build, because the build can read the home's keys.
+ */
 import { invocation } from './invocation.ts';
 import { warn } from './output.ts';
 
@@ -20,7 +23,10 @@ export async function warnAboutHomesOnFallback(): Promise<void> {
   });
 }
 
-/** Only the installed command (scripts/vouchsafe.mjs) sets the variable. The set-up accepts just one other version: the fallback's. */
+/**
+ * Returns whether the installed command runs on the fallback build. Only that command (scripts/vouchsafe.mjs) sets the variable to the
+ * official version. Any other version must be the fallback, because the set-up accepts no third one.
+ */
 function isInstalledOnFallback(): boolean {
   const official = process.env.VOUCHSAFE_OFFICIAL_ELECTRON;
   const running = process.versions.electron;

@@ -1,4 +1,7 @@
-/** Formats times and amounts in the exact forms that JSON, suggested commands and some lines of text share. */
+/**
+ * Formats times and amounts of coins without rounding.
+ * The command line uses these forms in its JSON output, in suggested commands, and in some lines of text.
+ */
 
 import { formatCoins } from '../base/coins.ts';
 

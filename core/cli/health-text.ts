@@ -1,4 +1,7 @@
-/** Prints the health of a source, a feed or a subscription. */
+/**
+ * Formats a health status as one line for the command line. The status says whether data is flowing from a machine (a source), to buyers (a
+ * feed) or from an owner (a subscription). If it is not, the line gives the reason and any remedy.
+ */
 import { english } from '../base/sentence.ts';
 import type { HealthView } from '../operations/health.ts';
 import { formatMs } from './output.ts';

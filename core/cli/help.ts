@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { assert } from '../base/assert.ts';
 import { homeVariable, passphraseFileVariable } from './shared-options.ts';
 
-/** It must fit 50 lines of 80 columns, and explain each term before it uses it. */
+/** The text of `vouchsafe --help`. It must fit 50 lines of 80 columns, and explain each term before using it. */
 const firstPage = `Usage: vouchsafe COMMAND [options]
 
 Share sensor data with another company, or sell it. The data travels encrypted.

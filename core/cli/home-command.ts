@@ -1,4 +1,4 @@
-/** Defines the options of every command that opens a home. */
+/** Defines the options of every command that opens a *home*, the encrypted folder with a member's or service's keys and data. */
 
 import type { Command, CommandOptions } from 'commander';
 

@@ -1,4 +1,7 @@
-/** Completes the ids that the user has shortened, before a command runs. The name of a value in the help says which kind of id it is. */
+/**
+ * Users may type only the first digits of a long hexadecimal id. Before a command runs, this module replaces each such prefix with the full
+ * id. The argument's placeholder in the help, such as `<dataset>`, says which list of ids to search.
+ */
 import type { Command } from 'commander';
 import { mapConcurrently } from '../base/task-queue.ts';
 import { PREFIX_DIGITS_MIN, typedHexDigits } from '../base/typed-text.ts';
@@ -16,7 +19,10 @@ const kindOfName: Readonly<Record<string, IdKind>> = {
   key: 'validator',
 };
 
-/** The commands whose names for their values do not tell the kind. An operator has no list of datasets. */
+/**
+ * Overrides for commands whose placeholders do not show the kind of id.
+ * `pkg compare` completes nothing, because an operator has no list of datasets.
+ */
 const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'catalogue show': { dataset: 'entry' },
   'listing remove': { dataset: 'ownEntry' },
@@ -29,7 +35,10 @@ const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
 const idDigits: Readonly<Partial<Record<IdKind, number>>> = { application: 32, invitation: 16 };
 
 const approvals = ['authorities approve', 'member approve', 'member name', 'member role'];
-/** Another party chooses what is approved, and could search for a second id with the same short prefix. */
+/**
+ * The minimum length of a prefix in an approval.
+ * Another party creates the item to approve, and could search for a second id with the same short prefix.
+ */
 const APPROVAL_DIGITS = 32;
 
 export async function completeIds(command: Command): Promise<void> {

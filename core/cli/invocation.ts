@@ -1,4 +1,7 @@
-/** The state of one run of a command. Several commands can run in one process, each inside `withTerminal`. */
+/**
+ * Holds the state of one run of a command, such as its output streams, its results for `--json`, and its passphrase.
+ * Several commands can run in one process, each inside `withTerminal`, so the state is kept in an `AsyncLocalStorage`.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CommandName } from './json-fields.ts';
 
@@ -13,7 +16,7 @@ export interface Terminal extends Pick<NodeJS.Process, 'exitCode'> {
   readonly stderr: OutputStream;
 }
 
-/** A view, and the command whose declaration says how `--json` prints it. */
+/** A result object (`view`), and the command whose declared JSON fields say how `--json` prints it. */
 export interface ReportedView {
   readonly command: CommandName;
   readonly view: object;

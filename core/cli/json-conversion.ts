@@ -1,6 +1,7 @@
 /**
- * Turns a view into the value that `--json` prints. It follows a plan, which json-schema.ts derives from the command's declaration.
- * A plan is plain data, so the bundle holds it ready-made, and a command loads no schema to print its result.
+ * Converts a command's internal result, called a *view*, into the value that `--json` prints. A *plan* lists the fields to keep and how to
+ * format them, for example as coins or as a time. json-schema.ts derives the plans from the commands' declared JSON fields. Plans are plain
+ * data, so they can be computed at build time, and a command loads no schema to print its result.
  */
 
 import { english } from '../base/sentence.ts';
@@ -31,7 +32,7 @@ export interface PlannedField {
   readonly fallback?: null | false | undefined;
 }
 
-/** Of an object, the result has only the planned fields. */
+/** Applies a plan to a value. An object keeps only the fields that the plan lists. */
 export function convert(value: unknown, plan: Plan): unknown {
   if (plan === undefined || value === undefined || value === null) return value;
   if (Array.isArray(value)) return value.map((entry) => convert(entry, plan));
@@ -44,7 +45,7 @@ export function convertFields(view: object, fields: readonly PlannedField[]): ob
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The fields of a nested object that is null are null too. */
+/** Reads a field by its path. Returns null if an object on the path is null. */
 function readField(view: object, { name, path = [name], fallback }: PlannedField): unknown {
   let value: unknown = view;
   for (const key of path) {

@@ -1,7 +1,8 @@
 /**
- * Declares what each command prints with `--json`, mostly as fields of the views that it gets. A command prints only what is declared here.
- * json-schema.ts explains the declarations, and derives from them the conversions, the help, docs/commands.md and the tests' check.
- * After a change, run `npm test -- test/unit/core/cli/command-line.test.ts -u`.
+ * Declares, as zod schemas, the fields that each command prints with `--json`. Most fields are taken from *views*, the result objects that
+ * commands get from the program's operations. A command prints only what is declared here. json-schema.ts explains the helper functions.
+ * The output conversion, the help, docs/commands.md and the tests' check are all derived from these declarations. After a change, run `npm
+ * test -- test/unit/core/cli/command-line.test.ts -u`.
  */
 
 import { z } from 'zod';
@@ -46,7 +47,7 @@ import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import type { PlannedField } from './json-conversion.ts';
 import { derive, field, flat, omit, optional, pick, renamed } from './json-schema.ts';
 
-/** A note is Markdown for docs/commands.md, which also lists the values of each enum. */
+/** Declares a command that prints one object. `note` is Markdown for docs/commands.md, which also lists the values of each enum. */
 const object = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.strictObject(fields).describe(note);
 const list = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.array(z.strictObject(fields)).describe(note);
 const log = (note: string) => z.never().describe(note);
@@ -59,7 +60,7 @@ const int = z.int();
 const flag = z.boolean();
 const textOrNull = text.nullable();
 const messages = z.array(localizedText);
-/** A time or an amount of coins that the command has formatted itself, because its text shows the same. */
+/** A time or an amount of coins that the command has already formatted, because its text output uses the same form. */
 const time = text;
 const coins = text;
 const weiAndCoins = field(wei, { inWeiAndCoins: true });
@@ -71,7 +72,7 @@ const offerId = text;
 const file = text;
 const terms = textOrNull;
 const reason = field(textOrNull, { conversion: 'textOrNull' });
-/** Confirmed names. */
+/** Company names that the network's operators have confirmed. */
 const ownerName = textOrNull;
 const buyerName = textOrNull;
 const expires = seconds.nullable();
@@ -170,10 +171,10 @@ const watched = object(
   '`folder` is null if none is watched.',
 );
 
-// A trade of version 1 has other states, so these are no enums.
+// The states are plain strings rather than enums, because trades of protocol version 1 have different states.
 const trade = { offerId, state: textOrNull, requestId: requestId.nullable(), datasetId: datasetId.nullable() };
 const offer = { ...trade, owner: textOrNull, buyer: textOrNull, dueAt: field(seconds, { conversion: 'unixTimeOrNull' }) };
-// A trade of version 1 has no names, and its last steps print only their block.
+// The names are optional, because a trade of protocol version 1 has none. Its last steps print only their block.
 const namedOffer = { ...offer, ...optional({ ownerName, buyerName }) };
 const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `no-verdict` or `unsold`.';
 const endedOffer = object({ ...optional(offer), block }, 'The offer ended in `block`.');
@@ -864,12 +865,15 @@ export const jsonFields = byCommand((declared) => {
   return (options === null ? derive(declared).schema : z.union(options)).describe(declared.description ?? '');
 });
 
-/** The bundle holds only this export, as finished data (build.ts). A command without a plan prints its fields as they are. */
+/**
+ * How to convert each command's result to JSON. A command without a plan prints its fields unchanged.
+ * The bundled program contains only this export, precomputed by build.ts.
+ */
 export const jsonPlans = byCommand(
   (declared) => derive(declared instanceof z.ZodUnion ? (declared.options[0] as z.ZodType) : declared).plan as PlannedField[] | undefined,
 );
 
 type Entry<Value> = Value extends (infer Item)[] ? Item : Value;
 type ReadonlyInput<Value> = unknown extends Value ? unknown : { readonly [Key in keyof Value]: ReadonlyInput<Value[Key]> };
-/** What a command passes for its object, or for one entry of its list. */
+/** The type that a command passes to `addResult`, or as one entry to `addEntries`. */
 export type JsonInput<Name extends CommandName> = ReadonlyInput<Entry<z.infer<(typeof declarations)[Name]>>>;

@@ -1,4 +1,7 @@
-/** Describes each command's JSON. The bundle holds only the finished `jsonHelp` (build.ts), so its help loads no schemas. */
+/**
+ * Builds the lines in a command's help that list the fields of its `--json` output, from the schemas in json-fields.ts. build.ts
+ * precomputes `jsonHelp`, so the bundled program can show help without loading the schemas.
+ */
 import { z } from 'zod';
 import { jsonFields } from './json-fields.ts';
 
@@ -7,7 +10,7 @@ export const unwrapped = (schema: z.ZodType): z.ZodType =>
   'unwrap' in schema ? unwrapped((schema as z.ZodArray<z.ZodType>).unwrap()) : schema;
 export const fieldsOf = (schema: z.ZodType): [string, z.ZodType][] => Object.entries((unwrapped(schema) as z.ZodObject).shape ?? {});
 
-/** Names the fields and, in parentheses, their own fields. `mark` formats a name. */
+/** Returns sentences that list a schema's fields, with nested fields in parentheses. `mark` formats a name. */
 export function jsonSentences(schema: z.ZodType, mark = (name: string) => name): string[] {
   if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => jsonSentences(option as z.ZodType, mark));
   const names = fieldsOf(schema).map(([name, field]) => {

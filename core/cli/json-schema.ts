@@ -24,14 +24,15 @@ interface Exception extends Pick<PlannedField, 'fallback'> {
   /** Prints an amount in wei, and a second time in coins, as `price` and `priceCoins`. */
   readonly inWeiAndCoins?: true;
   readonly isFlat?: true;
-  /** The optional fields of one group appear together. */
+  /** Identifies a group of optional fields that are printed together or not at all. */
   readonly group?: object | undefined;
 }
 
 const exceptions = new WeakMap<z.core.$ZodType, Exception & { readonly original: z.ZodType }>();
 
+/** Declares an exception to how a field is printed by default, such as a different name or conversion. */
 export function field<Schema extends z.ZodType>(original: Schema, exception: Exception): Schema {
-  // Views share their schemas, so the exception belongs to a copy.
+  // Attach the exception to a copy, because other fields may use the same schema object.
   const copy = original.clone();
   exceptions.set(copy, { original, ...exceptions.get(original), ...exception });
   return copy;
@@ -54,7 +55,7 @@ export function omit<Fields extends Shape, Name extends Key<Fields>>({ shape }: 
   return Object.fromEntries(Object.entries(shape).filter(([name]) => !names.includes(name as Name))) as Omit<Fields, Name>;
 }
 
-/** Picks the fields that `names` has as keys, and prints them under its values. */
+/** Picks and renames fields. `names` maps each field's own name to its printed name. */
 export function renamed<Fields extends Shape, Name extends Key<Fields>>({ shape }: { shape: Fields }, names: Record<Name, string>) {
   const fields = Object.entries<string>(names).map(([key, name]) => [key, field(shape[key] as z.ZodType, { name })]);
   return Object.fromEntries(fields) as Pick<Fields, Name>;
@@ -68,10 +69,10 @@ const conversionsBySchema = new Map<z.ZodType, Conversion>([
   [termsOfUseView.unwrap(), 'hash'],
 ]);
 
-/** The last word of a name tells a point in time from a length of time. */
+/** Matches the names of points in time, such as `startMs`, but not those of durations, such as `sampleMs`. */
 const timeName = /(?:^(?:at|start|end|from|to|until|since|next|first|last|arrival)|At|From|Arrival|Delivery)Ms$/;
 
-/** The other conversions give a string. */
+/** The schemas of converted values. Conversions that are not listed give a string. */
 const convertedSchemas: Partial<Record<Conversion, z.ZodType>> = {
   unixTimeOrNull: z.string().nullable(),
   textOrNull: z.string().nullable(),
@@ -84,7 +85,10 @@ interface Derived {
 }
 type DerivedField = Derived & PlannedField & Pick<Exception, 'group'> & { readonly path: readonly string[] };
 
-/** `chosen` is the conversion of the single values inside `declared`, if it does not follow from their schema. */
+/**
+ * Returns the printed schema and the conversion plan for a declaration.
+ * `chosen` overrides the conversion that the values inside `declared` would get from their schema.
+ */
 export function derive(declared: z.ZodType, chosen?: Exception['conversion']): Derived {
   if (chosen === 'none') return { schema: declared };
   if (declared === errorView) return derive(errorView.omit({ data: true }));

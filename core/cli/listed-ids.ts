@@ -1,4 +1,7 @@
-/** The lists in which commands look up a shortened id. */
+/**
+ * Users may type only the first digits of an id. For each kind of id, such as that of a dataset or a request, this module lists the known
+ * ids, among which id-prefixes.ts finds the full one.
+ */
 import type { Call } from '../services/member/work/member.ts';
 import { withOperator } from './network/with-operator.ts';
 import { warn } from './output.ts';
@@ -39,7 +42,10 @@ export const listedIds = {
 } satisfies Record<string, IdList>;
 export type IdKind = keyof typeof listedIds;
 
-/** Works offline. Deleted datasets count, so that a repeated deletion cannot hit another dataset. */
+/**
+ * Lists the ids of the home's datasets, without using the network.
+ * Deleted datasets are included, so that repeating a deletion with the same prefix cannot hit another dataset.
+ */
 function datasetIds(options: HomeOptions): Promise<string[]> {
   return withStored(options, async (stored) => {
     if (await stored.hasBacklog()) warn('Until the restore has finished, an older dataset needs its whole id.');

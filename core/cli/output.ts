@@ -1,7 +1,8 @@
 /**
- * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (json-fields.ts).
- * A command must therefore report its result twice: as text with `print`, and as data with `addResult` or `addEntries`.
- * All output goes through this file, which makes it plain text. Each argument is one line, so a title cannot forge another line.
+ * Prints a command's results to standard output, and its errors to standard error. With `--json`, standard output is one JSON value
+ * (json-fields.ts). A command must therefore report its result twice: as text with `print`, and as data with `addResult` or `addEntries`.
+ * All output goes through this file, which prints each argument as exactly one line of plain text, so that another member's text cannot
+ * forge a line.
  */
 
 import { AppError } from '../base/app-error.ts';
@@ -14,7 +15,10 @@ import { convertFields } from './json-conversion.ts';
 import type { CommandName, JsonInput } from './json-fields.ts';
 import { stopProcess } from './stop-signals.ts';
 
-/** Marks all further output as a series of events. Unlike a service, the command ends when its reader does. */
+/**
+ * Marks all further output as a stream of events.
+ * Unlike with `printLog`, the command ends when the program that reads its output closes the pipe.
+ */
 export function printStream(): void {
   invocation().stream ??= 'events';
 }

@@ -1,4 +1,7 @@
-/** Helps the `list` commands to show a home's entries even while the PKG or the chain is offline. */
+/**
+ * Lets commands that list a home's entries show partial results while the network's key service (PKG) or the chain is offline.
+ * A failed query returns its error instead of throwing it, and the errors are printed at the end.
+ */
 import { AppError } from '../base/app-error.ts';
 import { printError, setExitCode } from './output.ts';
 

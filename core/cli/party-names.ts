@@ -1,4 +1,8 @@
-/** Looks up the names of the parties that a command prints. */
+/**
+ * Turns the addresses of other members into names for a command's output.
+ * A *confirmed* name is a company name that the network's operators have verified, and takes precedence.
+ * A *private* name is one that the user has given to the address, or an unconfirmed one from an invitation.
+ */
 import { english, type Sentence } from '../base/sentence.ts';
 import { type ConfirmedNameView, confirmedWords, privateWords } from '../operations/confirmed-names.ts';
 import type { OfferView } from '../operations/offers.ts';
@@ -14,11 +18,12 @@ export class PartyNames {
     this.#confirmed = new Map(confirmed.map((view) => [view.address, view]));
   }
 
-  /** Returns only a confirmed name. */
+  /** Returns the confirmed name of an address, or null if it has none. */
   of(address: string): string | null {
     return this.#confirmed.get(address)?.name ?? null;
   }
 
+  /** Returns the best available name for display: confirmed, private, or "an unnamed member". */
   words(address: string): string {
     const confirmed = this.#confirmed.get(address);
     return confirmed === undefined ? (this.privateWords(address) ?? 'an unnamed member') : english(confirmedWords(confirmed));
@@ -30,7 +35,10 @@ export class PartyNames {
     return label ? english(label) : undefined;
   }
 
-  /** Print this line without an indent, and before the owner's own texts. A title or a description could otherwise pass for it. */
+  /**
+   * Returns the line that names a dataset's owner.
+   * Print it without an indent, and before any text that the owner wrote, because a title or description could otherwise imitate it.
+   */
   recordedBy(owner: string): string {
     return `Recorded by ${this.words(owner)}`;
   }
@@ -40,7 +48,7 @@ export function partiesOf({ owner, consumer }: OfferView): string[] {
   return [owner, consumer];
 }
 
-/** Use `refresh` where the user decides whether to buy, or whom to admit. */
+/** Loads the names of the given addresses. Set `refresh` for up-to-date names where the user decides whether to buy, or whom to admit. */
 export async function partyNames(call: Call, addresses: readonly string[], { refresh = false } = {}): Promise<PartyNames> {
   return new PartyNames(await call('person.confirmed', { addresses: [...new Set(addresses)], refresh }), await call('person.names', {}));
 }

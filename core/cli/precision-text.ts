@@ -1,4 +1,4 @@
-/** Says how precisely a column stores its numbers. */
+/** Describes the precision of a number column for the command line, such as "with 2 decimal places" or "ROUNDED to multiples of 100". */
 
 /** `step` is the smallest difference that the column stores, such as `0.01` or `100`. */
 export function describePrecision(step: string, isRounded = false): string {

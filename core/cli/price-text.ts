@@ -1,4 +1,7 @@
-/** Formats prices and sums as rounded coins, for text output. */
+/**
+ * Formats prices and sums for the command line's text output.
+ * Amounts arrive in *wei*, the smallest unit of the network's money (10^-18 coins), and are shown as rounded coins.
+ */
 import { isFree, roundedCoins, roundsToZero } from '../base/coins.ts';
 
 export const describePrice = (wei: string) => (isFree(wei) ? 'free' : `${roundedCoins(wei)} coins`);

@@ -1,4 +1,7 @@
-/** Asks the user at the terminal. */
+/**
+ * Asks the user questions at the terminal.
+ * If standard input is not a terminal, as in a script, nothing is asked, and a confirmation counts as refused.
+ */
 import { stdin } from 'node:process';
 import { createInterface } from 'node:readline';
 import { warn } from './output.ts';

@@ -1,4 +1,7 @@
-/** Converts a member's roles between bit masks, names in JSON, and the names that users type and read. */
+/**
+ * Converts a member's roles, owner and buyer, between their three forms: bit masks, names in JSON, and the names that users type and read.
+ * JSON and code call the buyer's role `consumer`.
+ */
 
 import { type RoleName, roleName } from '../operations/shapes.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';

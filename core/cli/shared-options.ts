@@ -1,4 +1,7 @@
-/** Lets every command take its home from the environment, and its passphrases from files. */
+/**
+ * Adds two conveniences for scripts to all commands: an environment variable can replace `--home`, and every passphrase can be read from a
+ * file.
+ */
 import type { EventEmitter } from 'node:events';
 import { type Command, Option } from 'commander';
 
@@ -21,12 +24,12 @@ export function addPassphraseFiles(command: Command): void {
   }
 }
 
-/** Makes the variable the default of the option that names the home. */
+/** Makes `VOUCHSAFE_HOME` the default of the command's `--home` or `--network-home` option. */
 export function addHomeVariable(command: Command): void {
   const option = command.options.find(({ long }) => long === '--home' || long === '--network-home');
   if (option === undefined) return;
   option.env(homeVariable);
-  // Commander listens for a variable only if the option had it when it was added.
+  // Register the listener ourselves, because commander does so only if the option already had its variable when it was added.
   command.on(`optionEnv:${option.name()}`, (folder: string) => {
     (command as Command & EventEmitter).emit(`option:${option.name()}`, folder);
     const key = option.attributeName();
@@ -39,7 +42,10 @@ export function unsetEmptyVariables(): void {
   for (const name of [homeVariable, passphraseFileVariable]) if (process.env[name] === '') delete process.env[name];
 }
 
-/** Returns a `preAction` hook for a command whose home is optional. It drops the variable unless the other options need a home. */
+/**
+ * Returns a `preAction` hook for a command whose home is optional.
+ * The hook ignores `VOUCHSAFE_HOME` unless `isNeeded` says that the other options need a home.
+ */
 export function homeVariableOnlyIf(isNeeded: (options: Record<string, unknown>) => boolean): (command: Command) => void {
   return (command) => {
     if (command.getOptionValueSource('home') === 'env' && !isNeeded(command.opts())) command.setOptionValue('home', undefined);

@@ -1,4 +1,7 @@
-/** Warns if a command has printed data from an index that is not up to date. */
+/**
+ * Many commands read from the *index*, the home's local copy of the chain's events, and so work even while the chain is unreachable.
+ * This module warns the user when such output may be out of date.
+ */
 
 import type { FreshnessView } from '../operations/network.ts';
 import { offlineQueries } from '../operations/offline.ts';
@@ -13,7 +16,10 @@ const reasons = {
   reading: "The network's history is still being read.",
 };
 
-/** Scripts book these results, and rely on the exit status 0 to mean that no payment is missing. */
+/**
+ * These operations also set the exit status to 1 if their data is stale.
+ * Accounting scripts rely on the status 0 to mean that no payment is missing.
+ */
 const accountingCalls: readonly OperationName[] = [
   'statement.get',
   'statement.list',
@@ -22,7 +28,7 @@ const accountingCalls: readonly OperationName[] = [
   'activity.export',
 ];
 
-/** The commands that have warned already. */
+/** The commands that have already warned, identified by their `call` function. */
 const warned = new WeakSet<Call>();
 
 export async function warnIfStale(call: Call): Promise<void> {

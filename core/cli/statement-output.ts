@@ -1,4 +1,7 @@
-/** Saves statements and formats their amounts, for the commands of the operator and of members. */
+/**
+ * Saves a monthly *statement*, which lists trades and the amounts owed, as CSV or HTML, and formats its amounts.
+ * A member's `vouchsafe statement` and the operator's `network settlement` share this code.
+ */
 import { existsSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';

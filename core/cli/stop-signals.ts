@@ -9,7 +9,7 @@ export function stopProcess(): void {
   process.kill(process.pid, 'SIGTERM');
 }
 
-/** A stop signal aborts `work`, and ends the process only after `work` has cleaned up. */
+/** Runs `work`. A stop signal aborts it, and ends the process only after `work` has cleaned up. */
 export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const stopping = new AbortController();
   let received: NodeJS.Signals | undefined;
@@ -35,7 +35,7 @@ const START_GRACE_MS = 20_000;
 export function exitIfStartLingers<Started>(starting: Promise<Started>, stopped: Promise<unknown>): Promise<Started> {
   const watch = async (): Promise<void> => {
     const [{ status }] = await Promise.allSettled([stopped]);
-    // The caller reports a failure.
+    // A rejection means that the server has failed, which the caller reports.
     if (status === 'rejected') return;
     const timer = setTimeout(() => process.exit(), START_GRACE_MS);
     await Promise.allSettled([starting]);

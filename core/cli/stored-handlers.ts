@@ -1,4 +1,7 @@
-/** Gives a command the operations that need only the files of a home. Such a command starts quickly and never uses the network. */
+/**
+ * Lets a command use the operations that need only the files in a member's home, such as listing its datasets.
+ * Unlike `withMember`, this does not start the member's whole program, so the command starts quickly and never uses the network.
+ */
 
 import { HomeFolders } from '../adapters/datasets/home-folders.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';

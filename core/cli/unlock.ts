@@ -1,4 +1,7 @@
-/** Reads passphrases and unlocks homes for commands. */
+/**
+ * Reads a command's passphrase, and gives the command access to the encrypted home. Only one process can have a home open.
+ * So if `vouchsafe run` is running on that home, the command works through that process. Otherwise the command opens the home itself.
+ */
 
 import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
@@ -38,7 +41,8 @@ export async function newLockOf(options: PassphraseOptions, prompt: string): Pro
 }
 
 function passphraseSource({ passphraseFd, passphraseFile }: PassphraseOptions, prompt: string): PassphraseRequest {
-  // Commander does not read this variable, because it would report a conflict with `--passphrase-fd`.
+  // We read this environment variable ourselves.
+  // If the option parser (Commander) read it, the parser would report a conflict with `--passphrase-fd`.
   const variable = process.env[passphraseFileVariable];
   return secretFrom(passphraseFd, '--passphrase-fd', prompt, passphraseFile ?? variable);
 }
@@ -50,7 +54,10 @@ export function secretFrom(fd: string | undefined, option: string, prompt: strin
   return { fd: Number(fd) };
 }
 
-/** Runs `served` if `vouchsafe run` holds the home, and `alone` otherwise. */
+/**
+ * If a `vouchsafe run` process has the home open, calls `served` with a connection to that process.
+ * Otherwise calls `alone`, which must open the home itself.
+ */
 export async function servedOrAlone<Result>(
   options: HomeOptions,
   served: (running: RunningHome) => Promise<Result>,
@@ -94,7 +101,7 @@ export function withDocuments<Result>(
   );
 }
 
-/** Lets `work` call the operations of the home's program. */
+/** Runs `work` with a function that calls the member's operations, such as `offer.list`, on the home in `options`. */
 export function withMember<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
   return servedOrAlone(
     options,

@@ -1,6 +1,7 @@
 /**
- * A committee is the set of validators of one epoch. It has k groups of m validators each (paper section 6.10).
- * The consensus code calls a validator a *member*. Members are numbered from 0 across all groups.
+ * A committee is the set of validators that agree on blocks during one epoch, which is a run of blocks with the same validators.
+ * It has k groups of m validators each (paper section 6.10), and this file computes its voting thresholds.
+ * The consensus code calls a validator a *member*, and numbers the members from 0 across all groups.
  * This class allows a committee with a single member, but membership.ts requires k >= 4 and m >= 3 for real networks.
  * docs/spec/consensus.md, "Terms", explains the other terms.
  */

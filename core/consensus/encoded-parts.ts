@@ -1,6 +1,7 @@
 /**
- * The encodings that are used both in messages and in the vote log (docs/spec/formats-consensus.md).
- * Members (validators) never sign these encodings. The signed bytes come from separate functions, such as `voteBytes` in vote.ts.
+ * The binary formats of votes, certificates, proposals and the other parts of the consensus protocol (docs/spec/formats-consensus.md).
+ * They are used both in messages and in the vote log, the file in which a validator (a member) records what it has signed.
+ * Validators never sign these encodings. The signed bytes come from separate functions, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';
 import type { Evidence } from './evidence.ts';

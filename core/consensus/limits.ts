@@ -1,4 +1,7 @@
-/** The limits of every queue, message and loop in core/consensus. Times are in milliseconds. */
+/**
+ * The limits of every queue, message and loop in core/consensus. Validators, called members here, form groups that use Raft inside each
+ * group and PBFT among the groups. docs/spec/consensus.md, "Terms", explains the vocabulary. Times are in milliseconds.
+ */
 
 export { groupMembersMin, groupsMin } from '../base/limits.ts';
 

@@ -1,7 +1,7 @@
 /**
- * The rules for changing the validators (members). The block that contains a change is the last block of its epoch.
- * A network needs at least 4 groups to tolerate one unsafe (Byzantine) group.
- * A group needs at least 3 members to tolerate one crashed member.
+ * The rules for adding, removing and replacing the validators (members) of a network. An epoch is a run of blocks with the same validators,
+ * so the block that contains a change is the last block of its epoch. A network needs at least 4 groups of validators to tolerate one
+ * unsafe (Byzantine) group. A group needs at least 3 members to tolerate one crashed member.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -72,7 +72,10 @@ export function transitionFault(members: Members, next: Members): Sentence | nul
     : say`remaining validators must keep their group and position, and a new validator must come last`;
 }
 
-/** A new group comes last. If a group leaves, the later ones move up. */
+/**
+ * Returns why a change in the number of groups is invalid, or null if it is valid.
+ * Exactly one group may be appended or removed, and the others must keep their order.
+ */
 function groupChangeFault(members: Members, next: Members): Sentence | null {
   const isAdded = isSame(members, next.slice(0, -1));
   const isRemoved = members.some((_, group) => isSame(members.toSpliced(group, 1), next));

@@ -1,4 +1,7 @@
-/** Defines proposed blocks and proposals. A proposal is the proposer's signature on a block's hash, a height and a view. */
+/**
+ * Defines how a block is proposed in the consensus. Validators (members) are divided into groups, and in each PBFT view one group, the
+ * *primary*, proposes the blocks. A proposal is the signature of that group's leader on a block's hash, a height and a view.
+ */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';

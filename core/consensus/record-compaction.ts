@@ -1,5 +1,6 @@
 /**
- * Compacts a vote log. Once a block is durable in the ledger, the block's votes, locks and body are dropped from the log.
+ * Compacts a vote log, the file from which a validator (member) restores its signatures and consensus state after a restart.
+ * Once a block is durable in the ledger, the block's votes, locks and body are dropped from the log.
  * Replaying the compacted log must give the same state as replaying the full log.
  */
 import type { Hex } from '../base/bytes.ts';

@@ -1,4 +1,7 @@
-/** Encodes the records of the vote log (docs/spec/formats-consensus.md). */
+/**
+ * The binary encoding of the vote log's records (docs/spec/formats-consensus.md). The vote log is the file from which a validator restores
+ * its signatures and consensus state after a restart. record.ts explains the kinds of records.
+ */
 import { alternatives, decodeAs, encodeAs, fields, optional } from '../base/binary-format.ts';
 import {
   certificate,

@@ -1,5 +1,6 @@
 /**
- * The records of the vote log, in which a validator stores what it has signed.
+ * The records of the vote log, the file in which a validator (member) stores what it has signed.
+ * The validator replays the log after a restart, so it never contradicts an earlier vote.
  * A record must be durable before the validator sends any message that depends on the record.
  */
 import type { Members } from './membership.ts';
@@ -19,9 +20,12 @@ export type DurableRecord =
   | { readonly kind: 'body'; readonly block: ProposedBlock }
   | { readonly kind: 'final'; readonly certificate: Certificate }
   | { readonly kind: 'raft'; readonly state: RaftState }
-  /** The member resumed signing after the recovery of lost votes. It signs nothing in views below `view`. */
+  /**
+   * The member had an incomplete vote log, and resumed signing after its recovery (rbft/lost-votes.ts).
+   * It signs nothing in views below `view`.
+   */
   | { readonly kind: 'asked'; readonly view: number }
   /** Older releases wrote this if a peer sent back a signature that the log lacks. The member never signs with this log again. */
   | { readonly kind: 'lost' }
-  /** Starts an epoch. The following records belong to it. */
+  /** Starts an epoch, which is a run of blocks with the same members. The following records belong to this epoch. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

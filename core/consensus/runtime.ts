@@ -1,8 +1,9 @@
 /**
- * Drives the state machine, both in real validators and in the simulator. If a node is not a member, it follows the chain as an observer.
- * The runtime verifies incoming messages, and starts a new state machine for each epoch.
- * After each step, the runtime first writes the step's records to disk. Only then does it send the messages and carry out the actions.
- * The vote log and the ledger use callbacks instead of promises, so that the simulator can control the order of events.
+ * Connects the consensus state machine (rbft/machine.ts) to the network, the disk and the ledger, both in real validators and in the
+ * simulator. The runtime verifies incoming messages, and starts a new state machine for each *epoch*, a run of blocks with the same voting
+ * validators (members). A node that is not a member follows the chain as an *observer*.
+ * After each step, the runtime first writes the step's records to a file, the *vote log*. Only then does it send the messages and carry out
+ * the actions. The vote log and the ledger use callbacks instead of promises, so that the simulator can control the order of events.
  */
 import type { Hex } from '../base/bytes.ts';
 import { Committee, type MemberId } from './committee.ts';
@@ -108,7 +109,10 @@ export class Runtime {
   #followed: EpochStart;
   #isEpochOver = false;
   #needsRecovery: boolean;
-  /** Set if this member only follows the chain, in every epoch of this run. */
+  /**
+   * The reason why this member must act as an observer, or null if it may vote.
+   * Once set, the reason also applies to all later epochs of this run.
+   */
   #observesBecause: MuteReason | null = null;
   #isPumping = false;
   #now = 0;
@@ -433,7 +437,9 @@ export class Runtime {
   }
 
   #beginEpoch(members: Members, start: EpochStart): void {
-    // The peers drop all signatures of the old epoch, also those of an original that still runs.
+    // A validator that was restored from a backup waits if its peers hold signatures that it does not know, because the original validator
+    // may still be running. In the new epoch, the peers drop those signatures even if the original does run.
+    // So this member only observes from here on.
     if (this.#machine?.isWaiting) this.#observesBecause = 'restore-waiting';
     const epoch = this.committee.epoch + 1;
     this.#options.log.append([{ kind: 'epoch', epoch, start, members }], () => undefined);

@@ -1,4 +1,7 @@
-/** The interfaces for Ed25519 signatures (RFC 8032). Also defines the prefix that ties a signature to one purpose, network and epoch. */
+/**
+ * The interfaces through which validators (members) sign and verify consensus messages with Ed25519 (RFC 8032).
+ * Also defines the prefix that ties a signature to one purpose, network and epoch. An epoch is a run of blocks with the same members.
+ */
 import { Encoder } from '../base/codec.ts';
 import type { Committee, MemberId } from './committee.ts';
 

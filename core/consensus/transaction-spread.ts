@@ -1,8 +1,8 @@
 /**
- * Forwards transactions to the leaders in batches.
- * A transaction that stays pending is broadcast to all validators, with exponential backoff.
+ * Decides when a validator forwards transactions to its peers. New transactions go in batches to the leaders of its own group and of the
+ * *primary*, the group that proposes blocks. A transaction that stays pending is broadcast to all validators, with exponential backoff.
  * The broadcast starts every validator's view timer.
- * If the primary group still proposes no block, the timers expire, and a view change makes the next group the primary.
+ * If the primary still proposes no block, the timers expire, and a PBFT view change makes the next group the primary.
  */
 import { firstFitting } from './fitting.ts';
 import { messageTransactionBytesMax, messageTransactionsMax, spreadTransactionsMax, tickMs, transactionSpreadMs } from './limits.ts';

@@ -1,6 +1,7 @@
 /**
- * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/spec/consensus.md).
- * After a member has signed a VIEW-CHANGE, it never votes in a lower view.
+ * Defines and verifies the messages of a PBFT view change (rules V1 to V3 in docs/spec/consensus.md). In each view, one group of validators
+ * (members), the *primary*, proposes the blocks. If it makes no progress, each member signs a VIEW-CHANGE, and the next primary combines
+ * these into a NEW-VIEW. After a member has signed a VIEW-CHANGE, it never votes in a lower view.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
@@ -79,8 +80,8 @@ export function isViewChangeSigned(committee: Committee, verify: Verify, viewCha
 }
 
 /**
- * Rule V1: checks the signature, and the certificates of the reported final block and lock.
- * If a required certificate is missing or invalid, the whole message is invalid.
+ * Checks a VIEW-CHANGE's signature, and the certificates of the reported final block and lock.
+ * If a required certificate is missing or invalid, the whole message is invalid (rule V1).
  */
 export function isProvenViewChange(
   committee: Committee,

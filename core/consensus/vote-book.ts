@@ -1,7 +1,9 @@
 /**
- * The vote book is the only class that signs PBFT votes, VIEW-CHANGEs and proposals. It never signs two blocks for the same phase,
- * height and view. It never signs in a view below the current one, or at a height that is already final.
- * The caller must write each new signature to disk before sending it. After a restart, the caller must pass the signatures to `restore`.
+ * The vote book keeps a validator (member) from contradicting itself.
+ * It is the only class that signs PBFT votes, VIEW-CHANGEs and proposals. It never signs two blocks for the same phase, height and view.
+ * It never signs in a view below the current one, or at a height that is already final.
+ * The caller must write each new signature to a file, the *vote log*, before sending it.
+ * After a restart, the caller must pass the signatures to `restore`.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Committee, MemberId } from './committee.ts';

@@ -1,5 +1,7 @@
 /**
- * Binary encodings of the values in sealed-shares.ts and founding.ts (docs/spec/formats.md, "Version 3").
+ * Binary encodings of the values that authorities publish when they create or redistribute a network's secret.
+ * An authority is one company's key service, and holds one share of that secret. sealed-shares.ts and founding.ts define the values, and
+ * docs/spec/formats.md, "Version 3", has the formats.
  * Invariant: decoders throw DecodeError for a wrong length, the identity element, or an element outside the group of order p.
  */
 import { concatBytes } from '../base/bytes.ts';
@@ -21,7 +23,9 @@ function decodeAll<Value>(bytes: Uint8Array, take: (decoder: Decoder) => Value):
   return value;
 }
 
-/** The encoding has 192 bytes. */
+/**
+ * Encodes the *twins*, the two points in G2 that have the same exponents as the public parameters Pa and Pb. The encoding has 192 bytes.
+ */
 export function encodeTwins(engine: PairingEngine, { ha, hb }: Twins): Uint8Array {
   return concatBytes(engine.encodeG2(ha), engine.encodeG2(hb));
 }

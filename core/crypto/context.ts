@@ -1,7 +1,8 @@
 /**
- * A source context ties an encapsulated key to one dataset. A grant context ties a re-encryption key to one offer.
- * Contexts are hashed, so each context must have exactly one encoding (docs/spec/formats.md).
- * Invariant: if a value appears both in a field of a context and inside one of its identities, the two copies are equal.
+ * Defines the *contexts* that the encryption scheme hashes into its keys, so that a key works for only one use. A source context ties an
+ * encapsulated key to one dataset. A grant context ties a re-encryption key, which converts the dataset's key for a buyer (the receiver),
+ * to one offer. Contexts are hashed, so each context must have exactly one encoding (docs/spec/formats.md).
+ * Invariant: if a value appears both in a field of a context and inside one of its identities (identity.ts), the two copies are equal.
  * For example, the receiver's identity in a grant context contains the same chain id, contract and offer id as the context.
  */
 import { assert } from '../base/assert.ts';

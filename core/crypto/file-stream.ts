@@ -35,7 +35,7 @@ interface FileHeader {
 
 /** The parameters of a file's encryption, apart from the key. */
 export interface FileLabel {
-  /** The encoded source context. It is the associated data of every chunk. */
+  /** The encoded source context, which identifies the dataset (context.ts). It is the associated data of every chunk. */
   readonly context: Uint8Array;
   /** The length of the plaintext, in bytes. It equals the length in the source context. */
   readonly plaintextBytes: number;

@@ -1,6 +1,7 @@
 /**
- * Lets the founding authorities generate a network's secret together, so that no founder learns the secret (docs/spec/authorities.md).
- * Each founder contributes its own public parameters. The network's parameters are the product of all contributions.
+ * Generates a new network's secret jointly, so that no single party learns it (docs/spec/authorities.md).
+ * The *founders* are the network's first authorities, the services that issue decryption keys.
+ * Each founder contributes its own public parameters, and the network's parameters are the product of all contributions.
  * Invariant: each founder proves that it knows its secrets.
  * Otherwise the last founder could choose values that cancel out the other contributions, and so learn the network's secret.
  */

@@ -1,7 +1,8 @@
 /**
- * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test.
- * Otherwise a proxy could falsify its fragment by multiplying it by an element of small order.
- * The proxy would need only a few tries to find a proof that the buyer accepts for the false fragment.
+ * Tests whether an element of the field Fp12 is in GT, the target group of the BLS12-381 pairing, which has the prime order p.
+ * Decoders must run this test.
+ * Otherwise a proxy (storage node) could falsify its *fragment*, the piece of a re-encrypted key that it sends to a buyer, by multiplying
+ * it by an element of small order. The proxy would need only a few tries to find a proof that the buyer accepts for the false fragment.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';

@@ -1,6 +1,7 @@
 /**
- * Identity-based encryption, with the algorithms Setup, Encapsulate and Decapsulate.
- * They follow sections 6.2, 6.4 and 6.9 of the paper, with the fixes in docs/spec/encryption.md.
+ * Identity-based encryption of a dataset's key. An *identity* is a text that serves as a public key (identity.ts), and a *header* is the
+ * ciphertext from which the identity's private key recovers the dataset's key. The algorithms Setup, Encapsulate and Decapsulate follow
+ * sections 6.2, 6.4 and 6.9 of the paper (docs/paper.md), with the fixes in docs/spec/encryption.md.
  * Invariant: Decapsulate refuses a header that was tampered with, and never returns a wrong key.
  * To detect tampering, it encapsulates the decrypted value again, and compares the resulting header with the original header.
  */

@@ -14,7 +14,8 @@ interface IdentityOwner {
   /** The address of the contract that records the dataset (DataRecords) or the offer (the market). 20 bytes. */
   readonly contract: Hex;
   /**
-   * The chain address (20 bytes) of the pseudonym that owns the identity. The PKG gives the identity's key to this pseudonym.
+   * The chain address (20 bytes) of the pseudonym, a member's account, that owns the identity.
+   * The private key generator (PKG) gives the identity's decryption key to this pseudonym.
    * Buyers and judges can also get a dataset's key, under the rules in core/services/authority/key-rights.ts.
    */
   readonly pseudonym: Hex;

@@ -36,7 +36,10 @@ export interface ChainAccount {
   readonly address: Hex;
 }
 
-/** All keys of one pseudonym. */
+/**
+ * All keys of one pseudonym, which is one of a person's accounts on the chain.
+ * `account` signs transactions, `requestKey` signs requests to services, and `messageKey` decrypts messages.
+ */
 export interface PseudonymKeys {
   readonly index: number;
   readonly account: ChainAccount;
@@ -127,15 +130,17 @@ export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
 }
 
 /**
- * Derives the seed of delegate `number`. The delegate's only pseudonym is pseudonym 0 of that seed.
- * HKDF is one-way. A BIP-32 child key would not do, because it reveals its siblings to anybody who has the parent's extended public key.
+ * Derives the seed of delegate `number`. A delegate is a home on an unattended computer that acts for a member without the recovery phrase.
+ * Its only pseudonym is pseudonym 0 of this seed.
+ * The derivation uses HKDF, which is one-way.
+ * A BIP-32 child key would be unsafe, because it reveals its siblings to anybody who has the parent's extended public key.
  */
 export function delegateSeed(seed: PersonSeed, number: number): PersonSeed {
   assert(Number.isInteger(number) && number >= 0 && number <= keyIndexMax, 'the number of a delegate must be a key index');
   return hkdf(sha256, seed, undefined, utf8(`vouchsafe:1:delegate-seed:${number}`), 64) as PersonSeed;
 }
 
-/** Accepts the stored bytes of a {@link delegateSeed}. */
+/** Converts the stored bytes of a {@link delegateSeed} back to a seed, and asserts their length. */
 export function storedSeed(bytes: Uint8Array): PersonSeed {
   assert(bytes.length === 64, 'a seed must have 64 bytes');
   return bytes as PersonSeed;

@@ -1,6 +1,8 @@
 /**
- * Builds an identity key from the key parts of any t of the n authorities (docs/spec/authorities.md). Comments use multiplicative notation.
- * The network's secret is H = h^c. Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
+ * Issues the decryption key of an identity when the network's secret is split among n key services, the *authorities*.
+ * Each authority makes a *key part* from its share, and any t parts combine into the identity key (docs/spec/authorities.md).
+ * Comments use multiplicative notation. The network's secret is H = h^c.
+ * Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
  * Invariant: each key part uses fresh randomness.
  * If an authority used the same randomness for two identities, anyone with both parts could compute that authority's part for any identity.
  */

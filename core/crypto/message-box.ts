@@ -40,7 +40,7 @@ export interface BoxLabel {
   readonly context: Uint8Array;
 }
 
-/** HPKE has 47 modules, and most commands open no box. */
+/** Loads the HPKE library on first use, because it has 47 modules and most commands never need it. */
 const loadSuite = once(async () => {
   const { Aes256Gcm, CipherSuite, HkdfSha256 } = await import('@hpke/core');
   const { DhkemX25519HkdfSha256 } = await import('@hpke/dhkem-x25519');

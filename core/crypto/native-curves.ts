@@ -1,8 +1,8 @@
 /**
- * The port for native code that computes signatures, which is about twenty times faster than JavaScript.
- * A process sets it once, when it starts. Without it, the callers use @noble/curves.
- * Invariant: a caller returns the same result with and without native code. That is why this port is not passed as an argument,
- * unlike the clock or the disk: it cannot change what a test or a simulation does.
+ * Holds the optional native implementations of Ed25519 and secp256k1 signatures, which are about twenty times faster than JavaScript.
+ * A process registers them once, when it starts. Without them, the callers use @noble/curves.
+ * Invariant: a caller returns the same result with and without native code. The choice cannot change what a test or a simulation does, so
+ * it is global state, unlike the clock or the disk, which are passed as arguments.
  */
 
 /** Ed25519 (RFC 8032). Keys have 32 bytes, and signatures have 64. */
@@ -18,7 +18,7 @@ export interface NativeSecp256k1 {
   publicKey(privateKey: Uint8Array): Uint8Array;
   /**
    * Signs deterministically (RFC 6979), with the lower of the two possible values of s.
-   * For one digest in 2^128, which is not below the group's order, libraries make different but equally valid signatures.
+   * If the digest is not below the group's order, libraries make different but equally valid signatures. This affects one digest in 2^128.
    */
   sign(privateKey: Uint8Array, digest: Uint8Array): { readonly signature: Uint8Array; readonly recoveryId: number };
   recover(digest: Uint8Array, signature: Uint8Array, recoveryId: number): Uint8Array;

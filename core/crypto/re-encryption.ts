@@ -1,5 +1,8 @@
 /**
- * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/spec/encryption.md).
+ * Threshold proxy re-encryption, by which storage nodes (proxies) deliver a dataset's key to a buyer (the receiver) without learning it.
+ * The dataset's key is encrypted in a *header*. The owner makes a re-encryption key, publishes its public part, the *grant*, and splits the
+ * secret part among n proxies. Each proxy computes a *fragment* from its share, and any t fragments let the receiver open the header. The
+ * algorithms are ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/spec/encryption.md).
  * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
  * Only one header may ever be made for an identity. If a second header existed, the proxies' shares for the first would open it too.
  */

@@ -1,5 +1,5 @@
 /**
- * Ed25519 signatures (RFC 8032) on requests to the PKG and the proxies, and on network files.
+ * Ed25519 signatures (RFC 8032) on network files, and on requests to the key service (PKG) and the storage nodes (proxies).
  * Verification requires canonical encodings and refuses points of small order.
  * These rules ensure that a signature is valid for only one key and one message.
  */
@@ -36,12 +36,15 @@ export function verifyRequestSignature(publicKey: Uint8Array, message: Uint8Arra
   if (publicKey.length !== requestPublicKeyBytes || signature.length !== requestSignatureBytes) return false;
   if (isWeakKey(publicKey)) return false;
   if (nativeCurves().ed25519?.verify(publicKey, message, signature)) return true;
-  // RFC 8032 allows two equations, and native code checks the stricter one. A signer can craft a signature that meets only the other.
-  // @noble/curves therefore decides about each refused signature, which gives every member and every version the same verdict.
+  // RFC 8032 allows two verification equations, and native code checks the stricter one. A signer can craft a signature that meets only the
+  // looser one. So @noble/curves checks every signature that native code refuses, and all members and versions get the same result.
   return ed25519.verify(signature, message, publicKey, { zip215: false });
 }
 
-/** Returns whether a key has a small order or is not canonical. Native code accepts such keys, although anybody can sign for some. */
+/**
+ * Returns whether a public key has a small order or is not canonical.
+ * Native code accepts such keys, although anybody can forge signatures for some of them.
+ */
 function isWeakKey(publicKey: Uint8Array): boolean {
   const y = decodeY(publicKey);
   return y >= ed25519.Point.Fp.ORDER || smallOrderCoordinates.has(y);

@@ -1,7 +1,9 @@
 /**
- * The equations of the encryption scheme. They use no hashes or randomness, so test vectors can check each equation.
- * Encryption uses the scheme BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
- * docs/spec/encryption.md defines the symbols and explains our fixes to the paper by Feng et al.
+ * The equations of the scheme that encrypts a dataset's key for an identity, and lets storage nodes (proxies) re-encrypt it for a buyer.
+ * They use no hashes or randomness, so test vectors can check each equation.
+ * Encryption uses the scheme BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key (K1, K2) is masked as in Green and Ateniese (ACNS
+ * 2007). docs/spec/encryption.md defines the symbols and explains our fixes to the paper by Feng et al.
+ * g and h generate G1 and G2, and e is the pairing.
  * The comments write every group operation as a multiplication, although the code uses addition for G1 and G2.
  */
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';

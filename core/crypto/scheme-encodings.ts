@@ -1,5 +1,6 @@
 /**
- * Binary encodings of the scheme's values (docs/spec/formats.md). Each encoding begins with a version byte.
+ * Binary encodings of the keys and ciphertexts of the proxy re-encryption scheme, by which storage nodes (proxies) deliver a dataset's key
+ * to a buyer. scheme-algebra.ts explains the values, and docs/spec/formats.md has the formats. Each encoding begins with a version byte.
  * Invariant: a value has exactly one encoding. Decoders throw DecodeError if the input is not canonical or an element is not of order p.
  */
 import { assert } from '../base/assert.ts';

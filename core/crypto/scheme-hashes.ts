@@ -1,5 +1,6 @@
 /**
- * The hash functions of the scheme (H1 to H4 in paper section 6.2).
+ * The hash functions of the proxy re-encryption scheme (H1 to H4 in paper section 6.2), and the hashes that the chain records.
+ * A *header* is a dataset's encrypted key, and a *grant* is the public part of a re-encryption key.
  * Each function has its own domain-separation tag. In a concatenation, each input of variable length is prefixed with its length.
  * docs/spec/formats.md lists the tags, inputs and test vectors. None of these may ever change.
  */
@@ -60,7 +61,7 @@ export function randomnessOf(engine: PairingEngine, m: GtElement, context: Uint8
   return hashToScalar(new Encoder().fixed(engine.encodeGt(m), gtBytes).bytes(context).finish(), hashTags.randomness);
 }
 
-/** Computes the challenge `ch` for a fragment's proof. */
+/** Computes the Fiat-Shamir challenge `ch` for a storage node's proof that its fragment of the re-encrypted key is correct. */
 export function challengeOf(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -112,7 +113,10 @@ export function publicParametersHash(engine: PairingEngine, parameters: PublicPa
   return encodedParametersHash(encodePublicParameters(engine, parameters));
 }
 
-/** Returns {@link publicParametersHash} without decoding the parameters. They have only one valid encoding. */
+/**
+ * Computes {@link publicParametersHash} from the encoded parameters.
+ * Decoding is unnecessary, because the parameters have only one valid encoding.
+ */
 export function encodedParametersHash(encoded: Uint8Array): Uint8Array {
   return sha256(new Encoder().text(hashTags.publicParameters).bytes(encoded).finish());
 }

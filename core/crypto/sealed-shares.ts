@@ -1,7 +1,8 @@
 /**
- * Publicly verifiable secret sharing of a point in G2 (docs/spec/authorities.md). A *deal* has one encrypted share for each authority.
+ * Splits the network's secret, a point in G2, among the authorities that issue decryption keys (docs/spec/authorities.md). The method is
+ * publicly verifiable secret sharing. A *deal* has one share for each authority, encrypted with that authority's public *sealing key*.
  * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write group operations as multiplications.
- * Invariant: an authority uses a *sealing key* for only one change of the authorities, and then deletes the matching secret key.
+ * Invariant: an authority uses a sealing key for only one change of the authorities, and then deletes the matching secret key.
  * The encrypted shares stay public for ever. If the authority kept that secret key, a later leak would reveal the authority's share.
  */
 import { assert } from '../base/assert.ts';

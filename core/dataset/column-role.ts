@@ -1,4 +1,8 @@
-/** Tells counters, codes and states from measurements (docs/spec/feeds.md#a-rule-for-each-column). Their mean is a value that never occurred. */
+/**
+ * Guesses whether a column holds a measurement, a counter, a code or a state, from its name, unit and values
+ * (docs/spec/feeds.md#a-rule-for-each-column). This matters when a feed combines several readings into one row.
+ * Only measurements should be averaged: the mean of two error codes, for example, is a value that never occurred.
+ */
 
 export type ColumnRole = 'counter' | 'code' | 'state' | 'measurement';
 
@@ -27,7 +31,7 @@ const words: readonly (readonly [ColumnRole, RegExp])[] = [
     /(temp|temperature?|pressure|druck|leistung|spannung|drehzahl|feuchte|kraft|durchfluss)$|^(heat|power|kw|current|strom|volt(age)?|speed|rpm|torque|force|load|flow|level|position|humidity|vibration|frequency|rate|ratio|percent|per|avg|mean|duration|time|charge)$/,
   ],
 ];
-/** These words suggest a counter only if the values rise, as `total power` and `flow total` show. */
+/** These words suggest a counter only if the values also rise. For example, `flow total` is a counter, and `total power` is not. */
 const sumWords = /^(total|tot|sum|summe|gesamt|cum|cumulative|accumulated|run|operating|meter)$/;
 /** Beside a measurement, these words only say which one it is, as in `power active` and `temp tool 2`. */
 const qualifiers = /^(id|no|nr|number|tool|werkzeug|batch|order|stage|step|gear|active|aktiv|running|on|open|closed|produced)$/;
@@ -52,7 +56,10 @@ function wordsOf(name: string): string[] {
   );
 }
 
-/** The folders and tags of a path name the machine or the message, as in `press/status/oil`. */
+/**
+ * Returns the words of the last meaningful part of a series' path.
+ * Earlier parts and tags are ignored, because they name the machine or the message, as in `press/status/oil`.
+ */
 function ownWords(path: string): string[] {
   const parts = path
     .replace(/[\w-]+=[^,./]*/g, '')
@@ -61,7 +68,10 @@ function ownWords(path: string): string[] {
   return parts.findLast((part) => !/^(|value|val|wert|pv|cv|acc)$/.test(part.join(''))) ?? [];
 }
 
-/** Returns null if neither the unit nor a name says anything. The last known word counts, and the title comes after the series. */
+/**
+ * Guesses the role from the unit and the names, or returns null if they give no hint.
+ * The last known word decides, so the title takes precedence over the series' name.
+ */
 export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | null {
   if (energyUnit.test(unit)) return 'counter';
   if (!amountUnit.test(unit)) return 'measurement';
@@ -70,7 +80,7 @@ export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | n
   return lastRole(all.filter((word) => !qualifiers.test(word))) ?? lastRole(all) ?? null;
 }
 
-/** `values` are in the order of time. Returns null if they are too few or too alike to tell. */
+/** Guesses the role from values in time order. Returns null if they are too few or too alike to decide. */
 export function roleByValues(values: readonly number[], reportsChanges = false): ColumnRole | null {
   let rises = 0;
   let resets = 0;
@@ -89,7 +99,7 @@ export function roleByValues(values: readonly number[], reportsChanges = false):
   if (levels.join() === '0,1') return 'state';
   if (changes === 0 || (!reportsChanges && values.length < RUN_MIN * (changes + 1))) return null;
   if (levels.every((level) => Math.abs(level) <= LEVELS_MAX)) return 'state';
-  // A coarse sensor moves between neighbouring numbers.
+  // Widely spaced integers are codes. Neighbouring ones may just come from a coarse sensor.
   return (levels.at(-1) as number) - (levels[0] as number) >= 2 * levels.length ? 'code' : null;
 }
 
@@ -103,7 +113,8 @@ export function roleOf(column: NamedColumn, values: readonly number[] = [], repo
     return isSum && seen === 'counter' ? seen : named;
   }
   if (values.every(Number.isInteger)) return named;
-  // A following error has fractions, and the energy of each minute goes up and down.
+  // Fractional values contradict the name, so the values decide.
+  // For example, a drive's `following error` is not a code, and an `energy` that goes up and down is not a counter.
   if (seen === 'counter' || (named === 'counter' && seen === null)) return 'counter';
   return 'measurement';
 }

@@ -1,4 +1,7 @@
-/** Normalizes and validates keywords. The app also uses this module to check input while the user types. */
+/**
+ * Normalizes and validates the keywords that describe a dataset. Keywords are hashed, so different spellings, such as upper and lower case,
+ * must first be brought into one form. The app also uses this module to check input while the user types.
+ */
 
 export const KEYWORD_LENGTH_MAX = 64;
 

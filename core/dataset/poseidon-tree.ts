@@ -1,5 +1,7 @@
 /**
- * Poseidon trees of arity 16 (docs/spec/proofs.md, "The commitment"). Each level is padded with zeros to a multiple of 16 nodes.
+ * Builds the Merkle trees that commit an owner to a dataset's readings (docs/spec/proofs.md, "The commitment").
+ * They use Poseidon, a hash function that is cheap inside zero-knowledge proofs.
+ * Each node has 16 children, and each level is padded with zeros to a multiple of 16 nodes.
  */
 import { assert } from '../base/assert.ts';
 import { TREE_ARITY } from './constants.ts';

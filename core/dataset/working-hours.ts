@@ -1,4 +1,4 @@
-/** The weekly hours in which a machine runs, on the clock of a time zone (docs/spec/feeds.md#working-hours). */
+/** Defines a machine's working hours: its weekly shifts in local time, and its days off (docs/spec/feeds.md#working-hours). */
 import { z } from 'zod';
 import { Zone } from './import/time/zones.ts';
 

@@ -1,4 +1,9 @@
-/** The stages of `vouchsafe demo --authorities`. At the end of each stage, the demo lists the parties that could have read the data. */
+/**
+ * The stages of `vouchsafe demo --authorities`, which shows a network that several companies run together.
+ * Each company has an *authority*, a key service that holds one share of the network's secret.
+ * The demo keeps trading while one authority fails and another lies, replaces both, and lets the authorities judge a sale that the buyer
+ * does not confirm. At the end of each stage, the demo lists the parties that could have read the data.
+ */
 import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -1,4 +1,8 @@
-/** The demo's ceremony. It is a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes. */
+/**
+ * The demo stage that runs a *ceremony*, in which several members together generate the keys for zero-knowledge proofs, so that none of
+ * them alone can forge a proof.
+ * The stage is only a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes.
+ */
 import { english } from '../base/sentence.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../services/member/membership/network/ceremony-contribution.ts';

@@ -1,4 +1,8 @@
-/** Runs the companies of `vouchsafe demo --authorities`, and acts as their operators. Each company's authority has its own process. */
+/**
+ * Simulates the companies that run the network in `vouchsafe demo --authorities`, and acts as their operators.
+ * Each company has an *authority*, a key service that holds one share of the network's secret and runs in its own process.
+ * The demo uses this class to found the network, and to stop, corrupt and replace authorities.
+ */
 
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

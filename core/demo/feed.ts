@@ -1,6 +1,7 @@
 /**
- * `demo --feed`: a machine writes four hours through InfluxDB's write API, one of them out of range.
- * The owner's and the subscriber's programs do the rest by themselves. The subscriber pays for three hours, and its folder holds those.
+ * The stages of `vouchsafe demo --feed`, which sells a machine's readings hour by hour as a *feed*. A simulated machine writes four hours
+ * of readings through InfluxDB's write API, and one hour is outside the promised range. The owner's and the subscriber's programs then
+ * trade automatically. The demo checks that the subscriber pays for, and receives, only the three good hours.
  */
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -44,7 +45,10 @@ export function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: Sto
   });
 }
 
-/** Lets `work` start members' programs as `vouchsafe run` does, and stops them afterwards. */
+/**
+ * Runs `work` with a function that starts a member's program, as `vouchsafe run` does.
+ * Stops all started programs when `work` ends or a program fails.
+ */
 export async function withPrograms(
   lock: StoryPlan['lock'],
   listener: StoryListener,
@@ -67,7 +71,7 @@ export async function withPrograms(
   }
 }
 
-/** Runs stages 2 to 6. */
+/** Runs stages 2 to 6, from the machine's first readings to the table in the buyer's folder. */
 export async function sellFeed(demoFolder: string, owner: Call, buyer: Call, listener: StoryListener): Promise<SoldFeed> {
   const fromMs = (Math.floor(Date.now() / HOUR_MS) - HOURS.length) * HOUR_MS;
   const hours = HOURS.map((hour) => readingsOf(fromMs, hour));
@@ -105,7 +109,10 @@ export async function buyFirstHour(demoFolder: string, buyer: Call, { link, from
   await showFolder(folder, [readingsOf(fromMs, 0)], listener);
 }
 
-/** The press runs between 60 and 80 degrees, and overheats for five minutes of one hour. */
+/**
+ * Generates one hour of temperature readings.
+ * The simulated press runs between 60 and 80 degrees, and overheats for five minutes in `HOT_HOUR`.
+ */
 function readingsOf(fromMs: number, hour: number): Reading[] {
   return Array.from({ length: HOUR_MS / EVERY_MS }, (_, row) => {
     const heat = hour === HOT_HOUR && row >= 100 && row < 130 ? 55 : 0;
@@ -172,9 +179,12 @@ async function showPayments(owner: Call, buyer: Call, subscriptionId: string, fr
   listener.check(`the owner has earned ${formatCoins(3n * PRICE)} coins`, BigInt(feed.earned) === 3n * PRICE);
 }
 
-/** Reads the folder as another program would, without the home. */
+/**
+ * Checks that the buyer's folder holds exactly the bought readings.
+ * Reads the files directly, as an analysis tool would, without the buyer's keys.
+ */
 async function showFolder(folder: string, hours: readonly (readonly Reading[])[], listener: StoryListener): Promise<void> {
-  // The log does not exist before the first delivery is written.
+  // The Delta table's log folder does not exist until the first delivery is written.
   const commits = async () => (await readdir(join(folder, '_delta_log')).catch(() => [])).filter((name) => name.endsWith('.json')).length;
   await poll(async () => (await commits()) >= hours.length || undefined, { ...patience, forMs: 60_000 });
   listener.check('the Delta table has one commit for each paid hour', (await commits()) === hours.length);

@@ -1,6 +1,7 @@
 /**
- * `demo --fleet` types the commands of docs/manual/machine-to-maker.md. A maker invites two customers, who each have a `press1`.
- * One measures in °F and overheats. The other lacks the optional sensor.
+ * The stages of `vouchsafe demo --fleet`, which runs the commands of docs/manual/machine-to-maker.md. A *fleet* collects the readings of
+ * many similar machines in one table, whose columns a *template* defines. A machine maker invites two customers, who each have a machine
+ * called `press1`. The first press measures in °F and overheats, and the second lacks the optional pressure sensor.
  */
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -37,11 +38,11 @@ interface Reading {
 
 interface Customer {
   readonly name: string;
-  /** The options that answer the questions of `fleet supply`. */
+  /** The options for `fleet supply` that map the press's sensors and units to the template's columns. */
   readonly answers: string;
-  /** What the press measures in this minute of the demo's hours, in the template's units. */
+  /** Returns what the press measures at this minute, counted from the first reading. The values are in the template's units. */
   readingAt(minute: number): Reading;
-  /** The same in the press's own words. */
+  /** Formats a reading as InfluxDB fields, with the press's own sensor names and units. */
   fieldsOf(reading: Reading): string;
 }
 
@@ -95,7 +96,10 @@ export async function playFleet(story: NodeStory): Promise<void> {
   listener.done(`with --keep, Python reads it: deltalake.DeltaTable(${JSON.stringify(table)}).to_pandas()`);
 }
 
-/** Returns the code that the maker tells each customer. */
+/**
+ * Founds the network, creates the fleet and writes the customers' invitations.
+ * Returns the code that the maker gives each customer by phone, to show that the invitation is authentic.
+ */
 async function inviteCustomers({ folder, operators }: NodeStory): Promise<string> {
   const at = (name: string) => resolve(folder, name);
   const { name } = pressTemplate;
@@ -122,7 +126,7 @@ async function supplyPress(story: NodeStory, customer: Customer, code: string, p
   const { token } = addedSource.parse(await operators.run(name, ['source', 'add', 'hall', `influx://${address}`]));
   await operators.startProgram(name);
 
-  // The readings of the current hour close the one before it.
+  // Also write readings for the current hour, because they show that the previous hour is complete.
   const count = Math.floor((past.untilMs - past.fromMs) / MINUTE_MS) + 1;
   const lines = minutes(count).map((minute) => `press1 ${fieldsOf(readingAt(minute))} ${past.fromMs + minute * MINUTE_MS}\n`);
   listener.check(`the press of ${name} has written the last ${HOURS} hours`, await writeLines(address, token, lines.join('')));
@@ -131,7 +135,10 @@ async function supplyPress(story: NodeStory, customer: Customer, code: string, p
 
 type Row = Record<string, unknown>;
 
-/** Reads the table as another program would, without the home. */
+/**
+ * Waits until the maker's table has all rows, and returns them sorted by time and machine.
+ * Reads the files directly, as an analysis tool would, without the maker's keys.
+ */
 async function awaitRows({ listener }: NodeStory, table: string): Promise<Row[]> {
   let rows: Row[] = [];
   const attempt = async () => {

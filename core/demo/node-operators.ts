@@ -1,4 +1,7 @@
-/** Plays the administrators of several companies. They run the commands of the documentation, each in a process of its own. */
+/**
+ * Simulates the administrators of several companies in the demos. It runs the documented `vouchsafe` commands as child processes, and
+ * prints each command. A *node* is the set of network services that one company runs.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve, sep } from 'node:path';
@@ -14,7 +17,7 @@ const proposalSchema = z.object({ id: z.string(), code: z.string() });
 const approvalSchema = z.object({ words: z.string() });
 
 export class NodeOperators {
-  /** The number of commands so far, without restarts of a node. */
+  /** The number of commands that have been run so far. Restarts of a node do not count. */
   commands = 0;
   readonly #folder: string;
   readonly #passphrase: string;
@@ -63,7 +66,10 @@ export class NodeOperators {
     if (node !== undefined) await stopService(node);
   }
 
-  /** Proposes a change, lets each approver approve it once, and waits for its end. */
+  /**
+   * Proposes a change to the network with the command `args`. Each company in `approvers` then approves the change once.
+   * Resolves when the change is complete.
+   */
   async change(proposer: string, words: readonly string[], approvers: readonly string[]): Promise<void> {
     const { id, code } = proposalSchema.parse(await this.run(proposer, [...words, '--no-wait']));
     const seen: string[] = [];
@@ -73,17 +79,20 @@ export class NodeOperators {
     await this.awaitChange(proposer, words);
   }
 
-  /** Runs a command to its end, and returns its JSON. */
+  /** Runs a command with `--json`, and returns its parsed output. */
   async run(company: string, words: readonly string[]): Promise<unknown> {
     return JSON.parse(await this.#outputOf(company, words, ['--json']));
   }
 
-  /** Runs a command to its end, and shows what it prints for people. */
+  /** Runs a command, and shows its human-readable output. */
   async show(company: string, words: readonly string[]): Promise<void> {
     this.#print(await this.#outputOf(company, words, []));
   }
 
-  /** A repeated command finds the same plan, and waits for it. */
+  /**
+   * Waits until a proposed change is complete, by running its command again.
+   * The repeated command finds the existing proposal, and waits for it.
+   */
   protected async awaitChange(proposer: string, words: readonly string[]): Promise<void> {
     await this.run(proposer, words);
   }

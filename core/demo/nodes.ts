@@ -1,6 +1,7 @@
 /**
- * `demo --companies 4`: four companies found a network, on which a feed is sold.
- * A fifth joins, the first founder disappears and is removed, and a new member buys an old period.
+ * The stages of `vouchsafe demo --companies 4`, which shows that a network outlives its first founder.
+ * Four companies found a network, and each runs a *node* with its part of the services. An owner sells a machine's readings hour by hour.
+ * Then a fifth company joins, the first founder goes offline and is removed, and a new member can still buy an old hour.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -59,7 +60,10 @@ export async function playNodes(story: NodeStory): Promise<void> {
   });
 }
 
-/** Reads the first company's network file, and the verified list of validators. */
+/**
+ * Checks that each of `companies` runs one service of each kind, and that only their majority can change the validators.
+ * Uses the first company's network file, and the verified list of validators.
+ */
 export async function checkLayout({ operators, listener }: NodeStory, companies: readonly string[]): Promise<void> {
   const { network } = await networkIn(join(operators.homeOf(companies[0] as string), 'pkg'));
   const { nodes = [], authorities, proxies, chain } = network;
@@ -78,7 +82,10 @@ export async function checkLayout({ operators, listener }: NodeStory, companies:
   listener.check('only a majority of them can change the validators', epoch.authorities === authorities?.contract);
 }
 
-/** Creates a member from the first company's network file. The first majority of `companies` admits and funds it. */
+/**
+ * Creates a member from the first company's network file.
+ * Just enough companies for a majority, taken from the start of `companies`, approve the member and its starting coins.
+ */
 export async function admit(story: NodeStory, companies: readonly string[], name: string, roles: number): Promise<Participant> {
   const { folder, lock, operators, listener } = story;
   const networkFile = await readFile(join(operators.homeOf(companies[0] as string), 'network.json'), 'utf8');

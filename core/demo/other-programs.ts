@@ -1,21 +1,30 @@
-/** Plays the programs at both ends of a feed: the machine that writes readings, and the analyst's tool that reads a table. */
+/**
+ * Simulates the external programs in the demos: a machine that sends readings to Vouchsafe through InfluxDB's API, and an analysis tool
+ * that reads the delivered Parquet files.
+ */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parquetReadObjects } from 'hyparquet';
 import { poll } from '../adapters/system/polling.ts';
 
 export const HOUR_MS = 3_600_000;
-/** A slow machine needs minutes for the proofs. */
+/** How often and how long the demos poll for a result. The limit is high, because a slow computer needs minutes for the proofs. */
 export const patience = { everyMs: 250, forMs: 20 * 60_000 };
 
-/** Writes through InfluxDB's API, with times in milliseconds. Returns whether the source has stored the lines. */
+/**
+ * Sends readings in InfluxDB's line protocol, with times in milliseconds.
+ * Returns whether the source (Vouchsafe's listener at `address`) has stored them.
+ */
 export async function writeLines(address: string, token: string, body: string): Promise<boolean> {
   const request = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
   const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined); // the source is starting
   return (await poll(send, { ...patience, forMs: 60_000 }))?.status === 204;
 }
 
-/** Returns the rows of each file, in the order of their names. A demo's table is too small for a compaction, so all files count. */
+/**
+ * Returns the rows of each Parquet file in a Delta table's folder, ordered by file name.
+ * A demo's table is too small to be compacted, so the folder has no obsolete files to skip.
+ */
 export async function readParquetFiles(folder: string): Promise<Record<string, unknown>[][]> {
   const found = [];
   for (const name of (await readdir(folder)).filter((file) => /^[^.].*\.parquet$/.test(file)).sort())

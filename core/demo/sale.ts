@@ -1,6 +1,7 @@
 /**
- * Demonstrates the sale of a part with a preview, from request to payment. A second sale then fails, because the first was exclusive.
- * Each stage checks the existing state first, so the demo can resume after it is killed.
+ * Stages 3 to 10 of `vouchsafe demo`: one sale from request to payment. The owner offers a *part*, a dataset with only the requested
+ * columns and rows, and the buyer sees a preview before paying. A second sale then fails, because the first was exclusive. Each stage
+ * checks the existing state first, so the demo can resume after it is killed.
  */
 
 import { rm, writeFile } from 'node:fs/promises';
@@ -37,7 +38,7 @@ export class DataNotFitting extends Error {
   readonly trial: Trial;
   readonly requestId: Hex;
   readonly datasetId: Hex;
-  /** The positions of the requested columns in the part `datasetId`. `trial` has those in the imported file. */
+  /** The positions of the requested columns in the part `datasetId`. The positions in `trial` refer to the imported file instead. */
   readonly positions: readonly number[];
   override name = 'DataNotFitting';
 
@@ -144,10 +145,10 @@ async function savedPart({ folder }: StoryPlan, owner: Participant, datasetId: H
 async function showPreview(buyer: Participant, offer: TradeOffer | null, listener: StoryListener): Promise<void> {
   if (offer?.state !== 'open') return;
   const claim = bindingClaimIn((await buyer.trade.offerWords(offer.offerId)).words);
-  // An earlier version of the demo may have made the offer in a kept folder.
+  // The offer has no preview. This can happen if the demo resumes in a folder where an earlier version made the offer.
   if (claim === null) return;
   const fetch = () => fetchPreview(buyer, offer, 0, claim);
-  // A proxy serves the preview once its own validator has the offer.
+  // A storage node (proxy) serves the preview only once its own validator has the offer, so wait until then.
   await whenVisible(async () => (await codeOf(fetch())) !== 'PREVIEW_MISSING' || null);
   const { shown } = await fetch();
   const runs = Math.max(...shown.map((column) => column.runs.length));
@@ -201,6 +202,7 @@ async function playSecondSale(
   listener.check(`the contract refuses the offer: ${refusal.slice(0, refusal.indexOf('('))}`, refusal.startsWith('ExclusivelyTaken'));
 }
 
+/** Awaits `work`, and returns the code of its AppError, or 'none' if it succeeds. Rethrows other errors. */
 export function codeOf(work: Promise<unknown>): Promise<ErrorCode | 'none'> {
   return work.then(
     () => 'none',
@@ -231,6 +233,7 @@ async function published(
   return requestId;
 }
 
+/** Builds the buyer's conditions from the demo's options and the columns of the data file. */
 export async function requirementFor({ data, column, between, keywords, latest }: StoryPlan): Promise<Requirement> {
   const { columns, time } = await inspectTable(data);
   const numbers = columns.filter(({ kind }) => kind === 'number');

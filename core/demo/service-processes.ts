@@ -1,9 +1,9 @@
-/** Starts and stops services as child processes. */
+/** Starts and stops the demo's services, such as validators and storage nodes, as child processes of the command line. */
 import type { ChildProcess } from 'node:child_process';
 import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';
 
-/** Says how a child has ended. */
+/** Describes how a child process ended: with an exit code or by a signal. */
 export function exitOf({ exitCode, signalCode }: ChildProcess): string {
   return signalCode === null ? `exit code ${exitCode}` : `signal ${signalCode}`;
 }
@@ -25,7 +25,7 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
   return spawnCommand([kind, '--home', ...homes], passphrase);
 }
 
-/** Starts any command in the same way. */
+/** Starts any `vouchsafe` command as a child process, and passes the passphrase through file descriptor 3. */
 export function spawnCommand(args: readonly string[], passphrase: string): ChildProcess {
   const child = startOwnProcess('command-line', [...args, '--passphrase-fd', '3'], ['ignore', 'pipe', 'pipe', 'pipe', 'ipc']);
   const pipe = child.stdio[3] as NodeJS.WritableStream;

@@ -1,4 +1,7 @@
-/** Shared types and functions for the stages of the demo. */
+/**
+ * Types and helpers that all variants of `vouchsafe demo` share.
+ * A *story* is one scripted run of the demo, which reports its stages and checks to a listener.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -18,7 +21,7 @@ export interface StoryPlan {
   readonly keywords: readonly string[];
   /** The latest time that the requirement allows, in ISO 8601. The owner sells only the rows up to it. */
   readonly latest?: string;
-  /** The real names of the owner and the buyer. Only the PKG sees them. */
+  /** The real names of the owner and the buyer. Only the key service (PKG), which admits members, sees them. */
   readonly names?: { readonly owner: string; readonly consumer: string };
 }
 

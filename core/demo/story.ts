@@ -1,7 +1,7 @@
 /**
- * Runs the demo against live services. The demo has ten stages, which roughly follow the stages of the paper (docs/paper.md).
- * The owner and the buyer each have their own home.
- * Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
+ * Runs `vouchsafe demo`, one whole trade, against live services. The demo has ten stages, which roughly follow the stages of the paper
+ * (docs/paper.md). This file has the first two, in which the owner and the buyer join the network with their own homes and verify it.
+ * sale.ts has the rest. Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
  */
 
 import { readFile, rm } from 'node:fs/promises';
@@ -71,7 +71,7 @@ export async function person(plan: Place, folder: string, name: string, roles: n
       await participant.membership.enrol(1);
     }
     const entity = await whenVisible(() => participant.chain.entity(address));
-    // The message below omits the real name, because only the PKG may know which person is behind a pseudonym.
+    // The message below omits the real name, because only the key service (PKG) may know which person is behind a pseudonym.
     listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
     return participant;
   } catch (error) {

@@ -1,4 +1,7 @@
-/** Compares block timestamps with the local clock. */
+/**
+ * Compares block timestamps with a validator's own clock.
+ * The validator refuses a proposed block whose time is too far off, and warns its operator if the chain's time is ahead of the clock.
+ */
 import type { Clock } from '../base/ports.ts';
 import type { BlockHeader } from './block.ts';
 import { clockDriftSecondsMax, clockLagSecondsMax } from './limits.ts';
@@ -12,7 +15,8 @@ function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampSeconds'
 export function clockFault(header: BlockHeader, parent: BlockHeader, clock: Clock): string | null {
   const seconds = secondsAhead(header, clock);
   if (seconds < -clockLagSecondsMax) return `timestamp is in the past: ${-seconds} seconds behind this validator's clock`;
-  // Reusing the parent's time keeps the chain running when clocks are set back, and cannot advance the chain's time.
+  // Accept a future timestamp if it equals the parent's.
+  // This keeps the chain running when clocks are set back, and cannot advance the chain's time.
   if (seconds <= clockDriftSecondsMax || header.timestampSeconds === parent.timestampSeconds) return null;
   return `timestamp is in the future: ${seconds} seconds ahead of this validator's clock`;
 }

@@ -32,7 +32,7 @@ export function blockWrites(storable: StorableBlock, certificate: BlockCertifica
   return [...encodedBlockWrites(storable, encoded), ...removals];
 }
 
-/** Returns the writes that save a block whose encoding is known. They leave the pending transactions alone. */
+/** Like {@link blockWrites}, for a block that is already encoded. These writes do not remove any pending transactions. */
 export function encodedBlockWrites(
   { hash, block, transactions, receipts }: StorableBlock,
   encoded: { readonly block: Uint8Array; readonly certificate: Uint8Array },

@@ -1,7 +1,9 @@
 /**
- * Verifies untrusted blocks without executing them (docs/spec/verified-reads.md).
- * Validators execute a block before they vote, so its certificate covers its transactions, receipts and state.
- * A block is true if the current validators have certified it, or if parent hashes link it to a true block above it.
+ * Verifies blocks from an untrusted node without executing them (docs/spec/verified-reads.md).
+ * A block's *certificate* holds the validators' votes.
+ * Validators execute a block before they vote, so the certificate also covers the block's transactions, receipts and state.
+ * A block is authentic if the current validators have certified it, or if parent hashes link it to a newer authentic block.
+ * An *epoch* is a run of blocks with the same validators.
  */
 import { decodeAs } from '../base/binary-format.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -21,7 +23,7 @@ import { membersOf, validatorListFault } from './validators.ts';
 /** The value of `BlockCertificate.kind` for certificates of the RBFT consensus protocol (docs/spec/consensus.md). */
 export const rbftCertificate = 'rbft';
 
-/** A node's answer is false or malformed. Callers convert it to their own result or error. */
+/** Thrown if a node's response is false or malformed. Callers convert it to their own result or error. */
 export class VerificationError extends Error {
   override name = 'VerificationError';
   readonly reason: Sentence;
@@ -100,7 +102,7 @@ export class ChainVerifier {
     this.#options = options;
   }
 
-  /** Returns the first anchor. */
+  /** Checks that the genesis document belongs to this network, and returns the anchor at the genesis block. */
   genesis(document: GenesisDocument): Anchor {
     const hash = genesisHash(document);
     if (hash !== this.#options.genesisHash) throw new VerificationError(say`the genesis document belongs to another network`);
@@ -119,7 +121,10 @@ export class ChainVerifier {
     return anchorAfter(epoch, given);
   }
 
-  /** Decodes a block, and checks that its transactions match its header. The block is true only if its hash is. */
+  /**
+   * Decodes a block, and checks that its transactions match its header.
+   * The caller must still verify that the returned hash belongs to the chain.
+   */
   block(bytes: Uint8Array): HashedBlock {
     const block = decoded(() => decodeBlock(bytes));
     const { header, transactions } = block;
@@ -129,7 +134,10 @@ export class ChainVerifier {
     return { hash: blockHash(header, this.keccak256), block };
   }
 
-  /** Checks that the validators of `epoch` have committed the block. This proves nothing once that epoch has ended. */
+  /**
+   * Checks that the validators of `epoch` have committed the block.
+   * This proves nothing once that epoch has ended, because former validators could sign anything.
+   */
   certify(epoch: LedgerEpoch, header: BlockHeader, certificate: BlockCertificate): { hash: Hex; votes: Certificate; committee: Committee } {
     const { height } = header;
     if (header.epoch !== epoch.number || height <= epoch.startHeight)
@@ -154,7 +162,10 @@ export class ChainVerifier {
     return anchorAfter(anchor.epoch, given);
   }
 
-  /** Checks consecutive blocks with their receipts. All of them are true if the hash of the last one is. */
+  /**
+   * Checks that consecutive blocks are linked by their parent hashes, and match their receipts.
+   * The caller must verify the last block's hash, which then proves them all.
+   */
   linked(from: number, blocks: readonly StoredBlock[]): LinkedBlock[] {
     const linked: LinkedBlock[] = [];
     for (const stored of blocks) {
@@ -165,7 +176,10 @@ export class ChainVerifier {
     return linked;
   }
 
-  /** Checks consecutive headers. All of them are true if the hash of the last one is. */
+  /**
+   * Checks that consecutive headers are linked by their parent hashes.
+   * The caller must verify the last header's hash, which then proves them all.
+   */
   linkedHeaders(from: number, headers: readonly Uint8Array[]): HashedHeader[] {
     const linked: HashedHeader[] = [];
     for (const bytes of headers) {
@@ -176,7 +190,7 @@ export class ChainVerifier {
     return linked;
   }
 
-  /** Checks consecutive headers with their receipts. All of them are true if the hash of the last one is. */
+  /** Like {@link linkedHeaders}, but also checks each block's receipts against its header. */
   linkedReceipts(from: number, blocks: readonly StoredReceipts[]): LinkedReceipts[] {
     const headers = blocks.map(({ header }) => header);
     return this.linkedHeaders(from, headers).map(({ hash, header }, place) => {
@@ -184,18 +198,21 @@ export class ChainVerifier {
     });
   }
 
-  /** The root covers the number and the types of the receipts. A released validator sends no types, so `transactions` supplies them. */
+  /**
+   * Decodes a block's receipts, and checks them against the header's receipts root, which also covers their number and types.
+   * Validators of older releases send no types, so the types are taken from `transactions` if it is given.
+   */
   #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactions?: Block['transactions']): Receipt[] {
     const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);
     const given = decoded(() => decodeReceipts(new Decoder(bytes)));
     if (transactions ? given.length !== transactions.length : given.some(({ type }) => type > 2)) throw mismatch();
-    // The root does not cover `gasUsed` and `contractAddress`, so the given values are dropped.
+    // The root does not cover `gasUsed` and `contractAddress`, so the node's values cannot be trusted, and are replaced.
     const receipts = given.map((receipt, index): Receipt => {
       const gasUsed = receipt.cumulativeGasUsed - (given[index - 1]?.cumulativeGasUsed ?? 0n);
       const type = transactions ? transactionTypeOf(transactions[index] as Uint8Array) : receipt.type;
       return { ...receipt, type, gasUsed, contractAddress: null };
     });
-    // The bloom of a single receipt is that of its block. This saves one hash for each address and topic.
+    // If a block has only one receipt, the receipt's bloom filter equals the block's. Reusing it saves one hash for each address and topic.
     const bloomOf = ({ logs }: Receipt) => (receipts.length === 1 ? header.logsBloom : logsBloom(logs, this.keccak256));
     const encodings = receipts.map((receipt) => ethereumReceipt(receipt, bloomOf(receipt)));
     if (toHex(orderedTrieRoot(encodings, this.keccak256)) !== header.receiptsRoot) throw mismatch();
@@ -242,7 +259,10 @@ export function requirePlace(header: BlockHeader, height: number, parentHash?: H
     throw new VerificationError(say`block ${height} does not follow the block before it`);
 }
 
-/** Former validators can sign any list, and `Committee` stops the program for an invalid one. */
+/**
+ * Refuses an invalid list of validators before it reaches `Committee`, which would stop the program.
+ * A signed list can be invalid, because former validators can sign anything.
+ */
 function requireValidList({ number, validators }: LedgerEpoch): void {
   if (validatorListFault(validators) !== null) throw new VerificationError(say`epoch ${number} has no valid list of validators`);
 }

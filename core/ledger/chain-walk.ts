@@ -1,4 +1,8 @@
-/** Extends trust along the chain: upwards by the certificates of each epoch, and downwards by parent hashes. */
+/**
+ * Starts from one trusted block, the *anchor*, and verifies other blocks that an untrusted node supplies.
+ * Older blocks are verified by following parent hashes. Newer blocks are verified by the validators' signatures, one *epoch* at a time.
+ * An epoch is a run of blocks with the same validators, and its last block names the next validators.
+ */
 import { say } from '../base/sentence.ts';
 import { decodeBlockHeader } from './block.ts';
 import {
@@ -17,18 +21,20 @@ export interface BlockSource {
   certifiedBlock(height: number): Promise<CertifiedBytes | null>;
   /** Returns the height of the last block before an epoch, or null if the epoch has not begun. */
   epochStart(epoch: number): Promise<number | null>;
-  /** Returns the first encoded headers of a range, or none if the source lacks block `from`. */
+  /** Returns the encoded headers from `from` to `to`. The result may end early, and is empty if the source lacks block `from`. */
   headers(from: number, to: number): Promise<Uint8Array[]>;
 }
 
-/** The source lacks a block. It may be honest and behind. */
+/** Thrown if the source lacks a block. This does not prove dishonesty, because the source may just be lagging. */
 export class MissingBlockError extends Error {
   override name = 'MissingBlockError';
 }
 
 /**
- * Verifies `target`, a block of `source` above the anchor. Returns an anchor for each epoch that ended on the way, then that of `target`.
- * Only the last hash is proved. The others have the signatures of ended epochs, and no parent hashes link them to it.
+ * Verifies `target`, a block from `source` that is newer than the anchor.
+ * Returns an anchor for each epoch that ended in between, followed by the anchor at `target`.
+ * Only the hash of the last anchor is proved.
+ * The other anchors are signed by the validators of ended epochs, and this function does not link them to `target` by parent hashes.
  * @throws VerificationError
  */
 export async function anchorsUpTo(verifier: ChainVerifier, source: BlockSource, anchor: Anchor, target: CertifiedBytes): Promise<Anchor[]> {

@@ -1,4 +1,8 @@
-/** Implements eth_call, eth_estimateGas and vouchsafe_provenCall. */
+/**
+ * Implements the JSON-RPC methods that run a contract call without changing the state: eth_call, eth_estimateGas and vouchsafe_provenCall.
+ * The last one returns a proof with which a client can repeat the call, instead of trusting this node.
+ * A *guest* is a remote client, which has its own gas limit and a budget of processor time.
+ */
 import type { z } from 'zod';
 import { equalBytes, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder } from '../base/codec.ts';
@@ -41,7 +45,10 @@ export async function proveCall(
   return { header: toHex(encodeHeader(proof.header)), nodes: proof.nodes.map(toHex), codes: proof.codes.map(toHex) };
 }
 
-/** A proved call has the same gas for every client, because the client must repeat exactly the same steps. */
+/**
+ * Builds the EVM request for vouchsafe_provenCall.
+ * Local and remote clients get the same gas limit, because a client must repeat exactly the same steps as the node.
+ */
 export function provedRequest(fields: CallFields): CallRequest {
   return callRequest(fields, guestCallGasMax);
 }

@@ -1,6 +1,6 @@
 /**
- * Implements log queries, filters and subscriptions.
- * Remote clients cannot create filters, because a filter uses the node's memory until the filter is removed.
+ * Implements the Ethereum JSON-RPC methods for contract events (logs): queries, filters and subscriptions.
+ * Remote clients (guests) cannot create filters, because a filter uses the node's memory until the filter is removed.
  */
 import { toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';

@@ -23,7 +23,7 @@ const unixSeconds = amount.transform(Number).pipe(z.int());
 
 interface EthereumMethodsOptions {
   readonly ledger: Ledger;
-  /** Forwards the transactions that arrive here. */
+  /** Passes the transactions that clients submit on to the consensus, which orders them into blocks. */
   readonly ordering?: Ordering;
   readonly clock: Clock;
   readonly random: Random;

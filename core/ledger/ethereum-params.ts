@@ -48,6 +48,7 @@ export type LogQuery = z.output<typeof logQuery>;
 type Schemas = readonly z.ZodType[];
 type Parsed<Items extends Schemas> = { [Index in keyof Items]: z.output<Items[Index]> };
 
+/** Defines a JSON-RPC method that validates each positional parameter with its schema before it calls `implementation`. */
 export function method<const Items extends Schemas>(schemas: Items, implementation: (...params: Parsed<Items>) => unknown): RpcMethod {
   return (params) => implementation(...parsed(schemas, params));
 }

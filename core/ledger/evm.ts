@@ -78,7 +78,10 @@ export interface Evm {
   begin(context: BlockContext): BlockExecution;
   /** Commits the result of `seal`. The caller must first make `change.writes` durable. */
   adopt(change: StateChange): void;
-  /** With `source`, the call reads only from there, and not from the committed state or its caches. */
+  /**
+   * Runs a read-only call.
+   * If `source` is given, the call reads its state only from `source`, and not from the committed state or its caches.
+   */
   call(request: CallRequest, context: BlockContext, source?: StateSource): Promise<CallOutcome>;
   account(address: Hex): AccountState;
   code(address: Hex): Uint8Array;

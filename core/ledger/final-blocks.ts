@@ -1,4 +1,7 @@
-/** Reads final blocks and their logs from the store. */
+/**
+ * Reads final blocks and their contract events (logs) from a validator's key-value store, for example to answer JSON-RPC requests.
+ * A block is *final* once the validators have agreed on it, and the *head* is the newest final block.
+ */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
 import { say } from '../base/sentence.ts';
@@ -164,7 +167,10 @@ export class FinalBlocks {
     });
   }
 
-  /** A transaction's hash is that of its canonical encoding. That is the stored encoding, unless the sender padded a number. */
+  /**
+   * Returns a transaction's hash, which is the hash of its canonical encoding. The stored bytes are canonical unless the sender padded a
+   * number. So hash the stored bytes, and decode the block only if the index does not know that hash.
+   */
   #hashOf(raw: Uint8Array, height: number, index: number): Hex {
     const hash = toHex(this.#options.keccak256(raw));
     return this.placeOf(hash) === undefined ? ((this.at(height) as FinalBlock).transactions[index] as SignedTransaction).hash : hash;

@@ -1,5 +1,6 @@
 /**
- * The genesis document, which is the same on all validators (docs/spec/formats-ledger.md, "Genesis document").
+ * The genesis document defines the start of a network's blockchain: its first balances, contracts and validators.
+ * It is the same on all validators (docs/spec/formats-ledger.md, "Genesis document").
  * The hash of the whole document serves as the parent hash of the genesis block. The genesis block's own hash identifies the network.
  */
 

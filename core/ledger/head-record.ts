@@ -1,4 +1,7 @@
-/** Encodes the head record, which points to the last final block in a store. A checksum detects damage to the record. */
+/**
+ * Encodes the head record, the entry in a ledger's key-value store that points to the last final block.
+ * A checksum detects damage to the record. This file also defines the error for a damaged store.
+ */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError, isAppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';

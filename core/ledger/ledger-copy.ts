@@ -1,8 +1,8 @@
 /**
- * Builds a ledger from an untrusted snapshot without executing the snapshot's blocks.
- * Each block's certificate is verified against the validators that earlier blocks have established.
- * Receipts and state are verified against the roots in the headers. The copy cannot be opened as a ledger until `finish` has run.
- * Every write leaves a copy that can be resumed.
+ * Lets a validator that is far behind copy a peer's ledger (a *snapshot* of blocks and state) without executing the blocks.
+ * The peer is not trusted. Each block's certificate is verified against the validators that earlier blocks have established.
+ * Receipts and state are verified against the roots in the headers.
+ * The copy cannot be opened as a ledger until `finish` has run. If it is interrupted after any write, it can be resumed.
  */
 import { decodeAs, encodeAs, fields, uint } from '../base/binary-format.ts';
 import { equalBytes, type Hex, utf8 } from '../base/bytes.ts';
@@ -35,7 +35,7 @@ import { StateCopy, stateRangesIn } from './state-copy.ts';
 import { type LedgerEpoch, ledgerEpochFormat } from './system-transactions.ts';
 import type { TransactionDecoder } from './transaction.ts';
 
-/** Only an unfinished copy has this entry. */
+/** The key of the store entry that records the copy's progress. Only an unfinished copy has this entry. */
 const progressKey = utf8('X');
 const progressFormat = fields<{ height: number; stateBytesMax: number }>({ height: uint(8), stateBytesMax: uint(8) });
 const blocksPerPause = 16;
@@ -66,7 +66,7 @@ export async function statePart(store: StoreView, after: Uint8Array): Promise<St
   return [];
 }
 
-/** Whether `store` holds an unfinished copy of the chain that the ledger `own` is on. */
+/** Returns whether `store` holds an unfinished copy of the same chain as `own`, the validator's current ledger. */
 export function isResumable(store: StoreView, own: StoreView): boolean {
   const progress = store.get(progressKey);
   if (progress === undefined) return false;
@@ -89,7 +89,10 @@ export interface LedgerCopyOptions {
 export class LedgerCopy {
   readonly #options: LedgerCopyOptions;
   readonly #genesisHash: Hex;
-  /** It only collects signatures in `#signatures`. Certificates must therefore go through `#isCertified`. */
+  /**
+   * This verifier does not check signatures, but only collects them in `#signatures`.
+   * Always verify certificates with `#isCertified`, which then checks the collected signatures.
+   */
   readonly #verifier: ChainVerifier;
   #signatures: Parameters<Verify>[] = [];
   #head: HashedHeader;
@@ -102,7 +105,7 @@ export class LedgerCopy {
    */
   #stateBytesMax: number;
   #state: StateCopy;
-  /** The write of the last blocks. The next blocks and `flush` wait for it, and throw its error. */
+  /** The pending write of the most recently added blocks. The next write and `flush` wait for it, and throw its error. */
   #writing = Promise.resolve();
 
   private constructor(options: LedgerCopyOptions, genesisHash: Hex) {
@@ -136,7 +139,8 @@ export class LedgerCopy {
     const copy = new LedgerCopy(options, genesisHash);
     while (isWanted()) {
       const blocks = pastBlocks(own, copy.height + 1);
-      // The ledger has verified these certificates. If one of its blocks is damaged, the peers supply the rest.
+      // Skip the signature checks, because the local ledger has already verified these certificates.
+      // If a local block is damaged, stop here, and get the rest from the peers.
       if (blocks.length === 0 || !(await copy.#add(blocks, async () => true, false))) return copy;
     }
     return null;
@@ -164,13 +168,14 @@ export class LedgerCopy {
     const added: StoreWrite[][] = [];
     let verdicts: Promise<boolean>[] = [];
     for (const [index, block] of blocks.entries()) {
-      // Waking the other threads for each block would cost more than giving them all signatures at once.
+      // Start the signature checks of all remaining blocks at once.
+      // They run on other threads, and waking those for each block would be slower.
       if (verdicts.length === 0) verdicts = blocks.slice(index).map(isCertified);
       const epoch = this.#epoch;
       const writes = (await verdicts.shift()) ? unlessInvalid(() => this.#append(block)) : null;
       if (writes === null) break;
       added.push(writes);
-      // The next blocks need the signatures of the new validators.
+      // This block changed the validators, so the remaining blocks must be checked again, against the new validators.
       if (this.#epoch !== epoch) verdicts = [];
       if (index % blocksPerPause === 0) await this.#options.pause();
     }
@@ -190,7 +195,10 @@ export class LedgerCopy {
     return verdicts.every(Boolean);
   }
 
-  /** Makes a certified block the head, and returns its writes. Returns null if it has another parent. @throws VerificationError */
+  /**
+   * Makes a certified block the head, and returns its writes. Returns null if the block's parent is not the current head.
+   * @throws VerificationError
+   */
   #append(past: PastBlock): StoreWrite[] | null {
     const { keccak256, decodeTransaction } = this.#options;
     const [linked] = this.#verifier.linked(this.height + 1, [past]) as [LinkedBlock];
@@ -201,11 +209,14 @@ export class LedgerCopy {
     this.#epoch = anchorAfter(this.#epoch, linked).epoch;
     this.#head = { header, hash: linked.hash };
     this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
-    // The progress is in the same batch, so no block is written twice.
+    // The keys can be marked as new, because the copy's progress is saved in the same batch, so no block is ever written twice.
     return writes.map(({ key, value }) => ({ key, value, isNew: !equalBytes(key, topicMarkKey) }));
   }
 
-  /** Expects the state of the last block from its first key on. Stored entries that are still right are not written again. */
+  /**
+   * Starts or restarts copying the state as of the last copied block. `addState` then expects the entries from the first key on.
+   * Stored entries that are still correct are not written again.
+   */
   beginState(): void {
     this.#state = this.#stateAtHead();
   }
@@ -235,7 +246,7 @@ function progressWrite(height: number, stateBytesMax: number): StoreWrite {
   return { key: progressKey, value: encodeAs(progressFormat, { height, stateBytesMax }) };
 }
 
-/** Returns null if the check meets false or malformed data. */
+/** Returns the result of `check`, or null if it throws because the data is false or malformed. */
 function unlessInvalid<Value>(check: () => Value): Value | null {
   try {
     return decoded(check);

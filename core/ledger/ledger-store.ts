@@ -8,7 +8,10 @@ import { concatBytes, fromHex, type Hex, toBigEndian } from '../base/bytes.ts';
 export interface StoreWrite {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
-  /** Promises that the store lacks the key, which saves a read. A false promise makes the next check report damage. */
+  /**
+   * Set this only if the key is certainly not in the store yet, which saves a read.
+   * If the key does exist, the store's next check reports damage.
+   */
   readonly isNew?: boolean;
 }
 
@@ -38,7 +41,7 @@ export interface LedgerStore extends StoreView {
 
 export interface CheckOptions {
   readonly signal?: AbortSignal;
-  /** Makes the check rest for nine tenths of the time. */
+  /** If true, the check sleeps for 90% of the time, to leave room for other work. */
   readonly isPaced?: boolean;
   /** Receives the number of checked entries, and the number of all entries. */
   onProgress?(done: number, total: number): void;
@@ -115,9 +118,14 @@ export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Arra
 export const accountRange = range('account');
 /** The key ranges that hold the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];
-/** The key ranges whose entries never change, and where neither a hash nor the head shows which entries must exist. */
+/**
+ * The key ranges of the lookup indexes. Their entries never change, and neither a hash nor the head record shows which entries must exist.
+ */
 export const indexRanges = (['epoch', 'height', 'log', 'topic', 'transaction'] as const).map(range);
-/** The key ranges whose entries change, and which no hash covers. They do not grow with the ledger's age. */
+/**
+ * The key ranges whose checksums are verified each time the store is opened. Their entries change, and no hash covers them.
+ * They do not grow as the chain gets longer.
+ */
 export const openingRanges = (['head', 'topicMark', 'pending'] as const).map(range);
 
 /** Returns the lowest key above this one. */

@@ -1,6 +1,7 @@
 /**
- * The ledger holds the final blocks, the latest state and the pending transactions. It writes every change to disk before acknowledging it.
- * The last final block is called the *head*. The store always holds exactly the state after the head.
+ * The ledger is a validator's copy of the blockchain: the final blocks, the latest state and the pending transactions.
+ * The last final block is called the *head*, and the store always holds exactly the state after the head.
+ * The ledger writes every change to disk before acknowledging it.
  * An acknowledged transaction stays in the store's journal of pending transactions until it is final or dropped.
  * Several validators may share one ledger (docs/spec/shared-ledger.md), so the head can move between any two calls.
  */
@@ -290,7 +291,10 @@ export class Ledger implements OrderedLedger {
     return this.#queueCall(() => this.#evm.call(request, this.#nextContext()), onTook);
   }
 
-  /** Proves the accounts, and all that the call reads at the time `seconds`. The work queue keeps the next block out meanwhile. */
+  /**
+   * Builds a Merkle proof of the accounts, and of all state that the call reads when it runs at the Unix time `seconds`.
+   * The work queue ensures that no block is committed while the proof is collected.
+   */
   prove(
     { request, accounts, seconds }: { request: CallRequest | null; accounts: readonly Hex[]; seconds: number },
     onTook: (ms: number) => void,

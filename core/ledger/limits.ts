@@ -8,7 +8,7 @@ export const blockTransactionsMax = 200;
 export const blockGasMax = 30_000_000n;
 /** Maximum gas of one transaction (EIP-7825). The limit ensures that no single transaction delays a block for long. */
 export const transactionGasMax = 16_777_216n;
-/** A log costs at least 375 gas, so no transaction can emit more. */
+/** Maximum number of logs that one transaction can emit, given that each log costs at least 375 gas. */
 export const transactionLogsMax = Number(transactionGasMax / 375n);
 /** Maximum size of one encoded transaction. */
 export const transactionBytesMax = 131_072;
@@ -16,7 +16,10 @@ export const transactionBytesMax = 131_072;
 export const blockBytesMax = 4_194_304;
 /** How far a proposal's timestamp may be ahead of the local clock. A proposal may always reuse the parent block's timestamp. */
 export const clockDriftSecondsMax = 5;
-/** How far a proposal's timestamp may be behind the local clock. A backdated sale would reach its deadline before any judge acts. */
+/**
+ * How far a proposal's timestamp may be behind the local clock.
+ * Without this limit, a sale in a backdated block could reach its deadline before a judge has had time to check it.
+ */
 export const clockLagSecondsMax = 600;
 
 /** A proposer spends about this long filling a block, and then adds no more transactions. */

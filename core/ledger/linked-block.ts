@@ -1,4 +1,7 @@
-/** Computes the hashes, positions and senders of a verified block. No root covers them, so a node's values cannot be trusted. */
+/**
+ * Derives the transaction hashes, log positions and senders of a block that chain-verifier.ts has verified (a `LinkedBlock`).
+ * The roots in a block's header do not cover these values, so we compute them instead of trusting the node that sent the block.
+ */
 import { RLP } from '@ethereumjs/rlp';
 import { concatBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -32,7 +35,11 @@ export function logsOf({ hash, block, receipts }: LinkedBlock, keccak256: Keccak
     });
 }
 
-/** Adds the senders and the addresses of new contracts. Recovering a sender is slow. @throws VerificationError */
+/**
+ * Completes a verified block with its transactions' senders and the addresses of new contracts.
+ * This is slow, because each sender is recovered from a signature.
+ * @throws VerificationError
+ */
 export function finalBlockOf(linked: LinkedBlock, decodeTransaction: TransactionDecoder, keccak256: Keccak256): FinalBlock {
   const { hash, block } = linked;
   const transactions = block.transactions.map((raw) => {
@@ -48,12 +55,16 @@ export function finalBlockOf(linked: LinkedBlock, decodeTransaction: Transaction
   return { hash, block, transactions, receipts };
 }
 
-/** Adds what the store needs. Senders are recovered only in a block that creates a contract. @throws VerificationError */
+/**
+ * Completes a verified block with the transaction hashes and contract addresses that the store needs.
+ * Senders are slow to recover, so they are recovered only if the block creates a contract.
+ * @throws VerificationError
+ */
 export function storableBlockOf(linked: LinkedBlock, decodeTransaction: TransactionDecoder, keccak256: Keccak256): StorableBlock {
   const transactions: { hash: Hex }[] = [];
   for (const raw of linked.block.transactions) {
     const fields = fieldsOf(raw);
-    // Each type has one more field before the recipient.
+    // The recipient is field 3, 4 or 5 in a transaction of type 0, 1 or 2. A transaction without a recipient creates a contract.
     const createsContract = fields[3 + transactionTypeOf(raw)]?.length !== 20;
     if (createsContract) return finalBlockOf(linked, decodeTransaction, keccak256);
     transactions.push({ hash: transactionHashOf(raw, keccak256, fields) });

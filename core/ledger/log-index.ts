@@ -1,7 +1,8 @@
 /**
- * Finds the blocks that may have a log with given addresses and topics. The index is local, and no hash depends on it.
- * The entries for addresses are part of every ledger (block-writes.ts). The entries for topics are missing from a ledger that
- * an older program wrote or continued. A mark says how far they reach, and opening a ledger adds the rest.
+ * An index that speeds up eth_getLogs. It finds the blocks that may have a log (a contract event) with given addresses and topics.
+ * Each validator keeps the index for itself, and no hash depends on it.
+ * Every ledger has the entries for addresses (block-writes.ts). The entries for topics are missing for blocks that an older release wrote.
+ * `topicMarkKey` stores the height up to which they exist, and opening a ledger adds the rest.
  */
 import { toBigEndian } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
@@ -47,7 +48,8 @@ export async function completeTopics(store: LedgerStore, headHeight: number): Pr
  * Returns null if more than {@link logQueryBlocksMax} blocks would have to be read.
  */
 export async function candidateHeights(store: StoreView, filter: LogFilter, from: number, to: number): Promise<number[] | null> {
-  // A matching block is listed under one alternative of every condition, so the condition with the fewest blocks is enough.
+  // The addresses and each topic position are separate conditions, and a matching block meets all of them.
+  // So it is enough to look up one condition, preferably the one with the fewest blocks.
   const conditions = filter.topics
     .flatMap((topics, position) =>
       topics === null

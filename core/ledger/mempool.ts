@@ -49,7 +49,7 @@ export class Mempool {
   readonly #arrivedAt = new Map<Hex, number>();
   #blocks = 0;
   readonly #bySender = new Map<Hex, Map<number, SignedTransaction>>();
-  /** Accounts with an executable transaction, in round-robin order, and since when they have had it. */
+  /** The accounts that have an executable transaction, in round-robin order. The value is the time at which the account began to wait. */
   readonly #ready = new Map<Hex, number>();
   readonly #steadyMs: () => number;
   #bytes = 0;

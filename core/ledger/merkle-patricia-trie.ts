@@ -300,7 +300,10 @@ export function orderedTrieRoot(items: readonly Uint8Array[], keccak256: Keccak2
   return commitOrdered(items, keccak256).root;
 }
 
-/** Returns the nodes from {@link orderedTrieRoot} down to one item. Of the other items, they hold only hashes, unless an item is tiny. */
+/**
+ * Returns a Merkle proof for one item: the trie nodes on the path from {@link orderedTrieRoot} to that item.
+ * Other items appear only as hashes, unless they are small enough to be embedded in a node.
+ */
 export function inclusionProof(items: readonly Uint8Array[], index: number, keccak256: Keccak256): Uint8Array[] {
   const key = nibbles(RLP.encode(index));
   const onPath = commitOrdered(items, keccak256).writes.filter(({ path }) => commonLength(path, key) === path.length);

@@ -33,7 +33,10 @@ export type SubmitVerdict =
   | { readonly ok: true; readonly hash: Hex }
   | { readonly ok: false; readonly reason: string; readonly quota: boolean; readonly membershipFault?: Sentence };
 
-/** `via` is the consensus of the validator that has received the transaction from a client. */
+/**
+ * Receives a newly submitted transaction.
+ * Several validators may share one ledger, so `via` identifies the consensus instance of the validator to which the client sent it.
+ */
 export type SubmitListener = (raw: Uint8Array, via?: Ordering) => void;
 
 /** The view in which a block is proposed. The ledger supplies the height and the epoch. */
@@ -67,7 +70,10 @@ export interface OrderedLedger {
    * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
-  /** Commits an executed block with its certificate. Clients see the block only after it is durable. A repeat changes nothing. */
+  /**
+   * Commits an executed block with its certificate. Clients see the block only after it is durable.
+   * Committing the same block again has no effect.
+   */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
   /** Returns whether the ledger's block at `height` has this hash. */
   isFinal(height: number, hash: Hex): boolean;

@@ -1,4 +1,8 @@
-/** Keeps a bounded history of the throughput and latency of recent blocks. The history lives in memory, so a restart clears it. */
+/**
+ * Records the chain's *pace*: the throughput and transaction latency of recent blocks, as one validator sees them.
+ * The history is bounded and lives in memory, so a restart clears it.
+ * This file also merges the histories of several validators, and turns a history into a time series.
+ */
 import type { Hex } from '../base/bytes.ts';
 import type { Clock } from '../base/ports.ts';
 import type { FinalBlock } from './final-blocks.ts';

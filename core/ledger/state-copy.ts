@@ -1,6 +1,8 @@
 /**
- * Makes the state in a store equal to a peer's state, and builds its tries (docs/spec/consensus.md, "Catching up").
- * Only differences are written, so a download can start from an earlier one, even if that was outdated or false.
+ * Stores the EVM state (accounts, code and storage slots) that a lagging validator downloads from an untrusted peer.
+ * Builds the state's Merkle tries, and checks them against a verified state root (docs/spec/consensus.md, "Catching up").
+ * Only differences are written, so a download can build on an earlier download, even if that was outdated or false.
+ * Changed slots wait in a queue until the download ends.
  * Invariant after every write: the tries, with the queued slots applied to them, hold exactly the stored accounts and slots.
  */
 import { RLP } from '@ethereumjs/rlp';
@@ -25,8 +27,8 @@ const noBytes = new Uint8Array(0);
 const endKey = Uint8Array.of(255);
 const codeRange: KeyRange = { from: utf8('c'), to: utf8('d') };
 /**
- * The slots that their trie still lacks, by address and hash. An empty value removes a slot.
- * The store sorts them into the trie's order, so each trie node is hashed and written about once.
+ * The key range of the queue of storage slots that are not yet in their tries. A key consists of the account's address and the slot's hash,
+ * and an empty value removes a slot. The store sorts the keys into the trie's order, so each trie node is hashed and written about once.
  */
 const queue: KeyRange = { from: utf8('x'), to: utf8('y') };
 
@@ -48,7 +50,7 @@ interface StateCopyOptions {
   readonly keccak256: Keccak256;
   /** The state root of a verified block. */
   readonly stateRoot: Hex;
-  /** A larger state is refused. */
+  /** The maximum size of the state. A larger state is refused. */
   readonly bytesMax: number;
 }
 
@@ -125,7 +127,7 @@ export class StateCopy {
     return isSameAccount || store.get(accountKey(addressIn(key))) !== undefined;
   }
 
-  /** Replaces the stored entries from `#mergedTo` up to `to`. */
+  /** Makes the stored entries from key `#mergedTo` up to key `to` equal to `entries`. Writes only the differences. */
   async #merge(entries: readonly StateEntry[], to: Uint8Array): Promise<void> {
     const unchanged = new Set<StateEntry>();
     let index = 0;

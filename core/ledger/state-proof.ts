@@ -1,6 +1,7 @@
 /**
- * Proves reads of the state against a block's state root (docs/spec/verified-reads.md, R12).
- * A proof is the trie nodes and the code that the reads need. The validator and the client walk the tries with the same code.
+ * Lets a client read accounts and contract storage without trusting the validator that answers. The validator sends a proof, which consists
+ * of the trie nodes and the code that the reads need. The client checks it against a block's state root (rule R12 in
+ * docs/spec/verified-reads.md). Both sides walk the tries with the same code.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { equalBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -83,7 +84,10 @@ export class TrieState implements StateSource {
   }
 }
 
-/** Returns the proof of all that `read` reads, or null if it is too large. `store` must hold the state of `header` until then. */
+/**
+ * Runs `read`, and returns a proof of all state that it has read, or null if the proof is too large.
+ * `store` must hold the state of `header` until this function returns.
+ */
 export async function collectProof(
   { store, keccak256 }: { readonly store: StoreView; readonly keccak256: Keccak256 },
   header: BlockHeader,

@@ -59,7 +59,10 @@ export interface MembershipOrder {
   /** The change ends this epoch, and is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
-  /** The contract that approves all later membership changes. The hand-over is the first change that sets this field. */
+  /**
+   * The contract that approves all later membership changes. The first change that sets this field is the *hand-over*, in which the
+   * network's creator passes control to the companies that run the network (the authorities).
+   */
   readonly authorities?: Hex;
   /** Set if the change adds or removes a whole group. */
   readonly changesGroups?: true;
@@ -199,7 +202,10 @@ export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: Ledg
   return isSameList ? versionFault(order, epoch) : say`a hand-over must not change the list of validators`;
 }
 
-/** Older programs sign lists that they have not verified. With a version of its own, a change of groups cannot hide in such a list. */
+/**
+ * Checks that an order has version 3 if, and only if, it adds or removes a group. Older programs sign validator lists that they have not
+ * verified, but never in version 3. So a forged list cannot trick them into changing the groups.
+ */
 function versionFault({ changesGroups, validators }: MembershipOrder, epoch: LedgerEpoch): Sentence | null {
   const keepsGroups = validators.length === epoch.validators.length;
   if (changesGroups) return keepsGroups ? say`an order of version 3 must add or remove a group` : null;

@@ -23,7 +23,7 @@ export interface AccessListEntry {
 
 /** A transaction whose signature was verified. */
 export interface SignedTransaction {
-  /** Keccak-256 of `raw`. */
+  /** Keccak-256 of the transaction's canonical encoding. That encoding equals `raw`, unless the sender padded a number. */
   readonly hash: Hex;
   /** The encoded transaction, including its signature. */
   readonly raw: Uint8Array;

@@ -1,4 +1,8 @@
-/** Turns one change into the next list of validators, and that list into an order. `orderFault` decides whether the order is valid. */
+/**
+ * Prepares a change to a network's validators, such as adding or replacing one.
+ * Computes the next list of validators, and wraps it in an *order*, the transaction data that tells the chain to switch to this list.
+ * `orderFault` in system-transactions.ts decides whether the order is valid.
+ */
 import type { Hex } from '../base/bytes.ts';
 import type { LedgerEpoch, MembershipOrder } from './system-transactions.ts';
 import type { ListedValidator, ValidatorList } from './validators.ts';
@@ -11,7 +15,7 @@ export type ValidatorChange =
   | { readonly kind: 'add-group'; readonly validators: readonly ListedValidator[] }
   | { readonly kind: 'remove-group'; readonly group: number };
 
-/** Returns null if the change names a group or a key that does not exist. */
+/** Returns the list of validators after `change`, or null if the change names a group or a key that does not exist. */
 export function changedList(present: ValidatorList, change: ValidatorChange): ValidatorList | null {
   if ('group' in change && present[change.group] === undefined) return null;
   if ('key' in change && !present.flat().some(({ key }) => key === change.key)) return null;
@@ -29,7 +33,9 @@ export function changedList(present: ValidatorList, change: ValidatorChange): Va
   }
 }
 
-/** Returns the order that ends `epoch`, in the oldest version that can make the change. */
+/**
+ * Returns the order that replaces the validators of `epoch` with `validators`. Uses the oldest format version that can express the change.
+ */
 export function orderFor(genesisHash: Hex, epoch: Omit<LedgerEpoch, 'startHeight'>, validators: ValidatorList): MembershipOrder {
   const { number, authorities } = epoch;
   const order = { genesisHash, epoch: number, validators, ...(authorities && { authorities }) };

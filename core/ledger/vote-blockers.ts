@@ -1,7 +1,10 @@
-/** The reasons why a running validator cannot vote, and what its operator can do. */
+/**
+ * The reasons why a running validator cannot vote on blocks, as it reports them in its status.
+ * Each reason has a description and a remedy for the validator's operator (docs/spec/consensus.md, "Whether a validator can vote").
+ */
 import { type Sentence, say } from '../base/sentence.ts';
 
-/** `other` stands for a reason of a later release. */
+/** The codes of the reasons. `other` stands for any code from a newer release that this release does not know. */
 export const voteBlockers = [
   'clock-jumped',
   'clock',

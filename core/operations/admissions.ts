@@ -1,4 +1,8 @@
-/** An operator's operations on admissions: approvals in advance, which invitations carry (docs/spec/admissions.md). */
+/**
+ * An admission is an operator's advance approval of a new member. It travels in an invitation file, so the newcomer need not wait for a
+ * decision (docs/spec/admissions.md). This file declares the calls with which the app and the command line create, list and withdraw
+ * admissions. operation.ts explains the notation.
+ */
 import { z } from 'zod';
 import {
   ADMISSION_DAYS_MAX,
@@ -13,14 +17,14 @@ import { applicationIdText, line, nothing, path, wei } from './shapes.ts';
 
 const admissionId = z.string().regex(/^0x[0-9a-f]{16}$/);
 
-/** `name` is what the applicant has typed. */
+/** One applicant's attempt to use an admission. `name` is the name that the applicant has typed. */
 const useView = z.strictObject({ applicationId: applicationIdText, name: line(200), atMs: z.int() });
 
 /** An admission as its operator sees it. It holds no secret. */
 export const issuedAdmissionView = z.strictObject({
   admissionId,
   invitee: line(INVITEE_LENGTH_MAX),
-  /** `cancelled`: it was open in a backup that was restored. */
+  /** `cancelled` means that the admission was still unused in a backup from which the network was restored. */
   state: z.enum(admissionStates),
   startingCoins: wei,
   /** The code that the newcomer compares with this invitation. */
@@ -28,14 +32,17 @@ export const issuedAdmissionView = z.strictObject({
   createdAtMs: z.int(),
   expiresAtMs: z.int(),
   usedBy: useView.nullable(),
-  /** The first applicants whom it did not admit. */
+  /** The first few applicants who presented this admission and were refused. */
   refused: z.array(useView),
 });
 export type IssuedAdmissionView = z.infer<typeof issuedAdmissionView>;
 
 const admissionOrder = z.strictObject({
   invitee: statedName,
-  /** More than 0 needs the hand-over. */
+  /**
+   * Coins for the new member.
+   * An amount above 0 is possible only after the network's creator has handed control of the coins over to the authorities.
+   */
   startingCoins: wei.optional(),
   days: z.int().min(1).max(ADMISSION_DAYS_MAX).optional(),
 });
@@ -50,10 +57,10 @@ export const admissionOperations = {
     windowRequest: (request) => request.omit({ path: true }),
     windowResponse: (response) => response.nullable(),
   }),
-  /** Newest first. */
+  /** Lists the admissions, newest first. */
   'ownNetwork.admissions': operator.query(nothing, z.array(issuedAdmissionView)),
-  /** Whether an admission can carry starting coins. That needs the hand-over. */
+  /** Whether an admission can carry starting coins, which requires that the authorities control the network's coins. */
   'ownNetwork.admitsWithCoins': operator.query(nothing, z.boolean()),
-  /** Safe to repeat. A used admission cannot be withdrawn. */
+  /** Withdraws an admission that has not been used yet. Safe to repeat. */
   'ownNetwork.withdrawAdmission': operator.action(z.strictObject({ admissionId }), issuedAdmissionView),
 } as const;

@@ -1,4 +1,8 @@
-/** A member's operations on the catalogue, terms of use and past trades. */
+/**
+ * Declares the calls with which the app and the command line search and edit the catalogue (the owners' descriptions of their datasets),
+ * attach terms of use to a dataset, and look up past trades and prices.
+ * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
@@ -19,7 +23,7 @@ export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
 
-/** Returns the texts in which a search of the catalogue looks. */
+/** Returns the texts of an entry that the catalogue's search covers. */
 export function listingTexts({ title, keywords, columns }: Pick<ListingView, 'title' | 'keywords' | 'columns'>): string[] {
   return [
     title,
@@ -37,7 +41,7 @@ export const catalogueOperations = {
   'catalogue.own': vault.query(datasetRef, listingView.nullable()),
   /** Returns a preview of the dataset's catalogue entry. */
   'catalogue.proposal': vault.query(datasetRef, listingView),
-  /** The default title is the dataset's name. */
+  /** Publishes a dataset's description in the catalogue. The default title is the dataset's name. */
   'catalogue.add': vault.action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), listingView),
   'catalogue.remove': vault.action(datasetRef, done),
   'terms.attached': vault.query(datasetRef, termsOfUseView),

@@ -1,4 +1,8 @@
-/** An operator's operations on who reads the chain (docs/spec/chain-access.md). */
+/**
+ * An operator can close a network, so that only members, services and named auditors may read its chain (docs/spec/chain-access.md).
+ * This file declares the calls that list the readers, close the network, and add or remove auditors.
+ * `noWindow` means that the app's windows cannot make these calls (see operation.ts).
+ */
 import { z } from 'zod';
 import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../sharing/auditors.ts';
 import { noWindow } from './operation.ts';
@@ -6,7 +10,10 @@ import { line, nothing, path } from './shapes.ts';
 
 export const chainReaderOperations = {
   'ownNetwork.chainReaders': noWindow.query(nothing, chainReadersSchema),
-  /** Safe to repeat. Members who have never fetched a token need the confirmation. */
+  /**
+   * Closes the network. Safe to repeat. Members who have never fetched an access token may run an older version and lose access, so the
+   * operator must then confirm with `locksOutOlderMembers`.
+   */
   'ownNetwork.closeChain': noWindow.action(z.strictObject({ locksOutOlderMembers: z.boolean() }), z.strictObject({ isNew: z.boolean() })),
   /** Writes the auditor's access file. `node` is the chain endpoint at which it works. */
   'ownNetwork.addAuditor': noWindow.action(auditorOrderSchema.extend({ path }), auditorSchema.extend({ path, node: line(400) })),

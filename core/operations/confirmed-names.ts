@@ -1,4 +1,7 @@
-/** A confirmed name as other members see it, and the words in which commands and saved files show it. */
+/**
+ * Members appear under pseudonyms. A confirmed name is a company's name for which the network's authorities vouch.
+ * This file has its schema, and the texts with which commands and saved files show confirmed and unconfirmed names.
+ */
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../base/company-name.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -7,7 +10,7 @@ import { address, line } from './shapes.ts';
 export const confirmedNameView = z.strictObject({ address, name: line(NAME_LENGTH_MAX), confirmedBy: z.int(), authorities: z.int() });
 export type ConfirmedNameView = z.infer<typeof confirmedNameView>;
 
-/** Nothing is bought unless the owner has exactly this confirmed name. */
+/** An optional field of a purchase. If it is set, nothing is bought unless the owner has exactly this confirmed name. */
 export const demandedName = z.string().optional();
 
 export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedNameView): Sentence {
@@ -15,7 +18,10 @@ export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedName
   return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
 }
 
-/** The user's own name for a member goes before the one that the member has written into an invitation. */
+/**
+ * Formats a member's name that nobody has confirmed, or returns null if there is none.
+ * The name that the user gave takes precedence over the one that the member wrote into an invitation.
+ */
 export function privateWords(person: { readonly name: string | null; readonly unconfirmedName?: string | undefined }): Sentence | null {
   if (person.name !== null) return say`"${person.name}"`;
   return person.unconfirmedName === undefined ? null : say`"${person.unconfirmedName}" (unconfirmed)`;

@@ -1,4 +1,8 @@
-/** Whether the chain, the authorities and the storage nodes answer a member (docs/spec/health.md#the-connection). */
+/**
+ * The connection status that a member sees in the app and on the command line.
+ * It has one part for each kind of service that the member needs: the chain, the authorities (which issue keys), and the storage nodes.
+ * For a part that is unreachable, it gives the reason and a remedy (docs/spec/health.md#the-connection).
+ */
 import { z } from 'zod';
 import { english, type LocalizedText } from '../base/sentence.ts';
 import { line, localizedText } from './shapes.ts';
@@ -10,9 +14,9 @@ export const connectionPartView = z.strictObject({
   state: z.enum(['working', 'limited', 'down', 'unknown']),
   /** When one of its hosts last answered. Null if none has since the program started. */
   answeredAtMs: z.int().nullable(),
-  /** The `host:port` of each host whose last request failed. Neighbouring ports read `host:first-last`. */
+  /** The `host:port` of each host whose last request failed. Consecutive ports are combined as `host:first-last`. */
   failing: z.array(line(300)),
-  /** Null if all of its hosts answer. */
+  /** Why hosts of this part are failing. Null if all of them answer. */
   why: localizedText.nullable(),
   remedy: localizedText.nullable(),
 });
@@ -27,7 +31,7 @@ export const connectionView = z.strictObject({
 });
 export type ConnectionView = z.infer<typeof connectionView>;
 
-/** `server` is any cause that only the network's operator can mend. */
+/** Why a connection fails. `server` covers every cause that only the network's operator can fix. */
 const connectionCause = z.enum(['name-lookup', 'blocked-port', 'web-proxy', 'inspected-tls', 'wrong-clock', 'server']);
 export type ConnectionCause = z.infer<typeof connectionCause>;
 
@@ -35,7 +39,7 @@ export const connectionProblemView = z.strictObject({
   cause: connectionCause,
   why: localizedText,
   remedy: localizedText,
-  /** One sentence to send to the IT department. Null if it cannot help. */
+  /** One sentence that the user can send to the IT department. Null if that department cannot help. */
   forIt: localizedText.nullable(),
 });
 export type ConnectionProblemView = z.infer<typeof connectionProblemView>;
@@ -48,7 +52,7 @@ export type ConnectionTestView = z.infer<typeof connectionTestView>;
 export function explainParts(parts: readonly ConnectionPartView[]): LocalizedText[] {
   const texts = [...parts.flatMap(({ why }) => why ?? []), ...parts.flatMap(({ remedy }) => remedy ?? [])];
   const distinct = new Map(texts.map((text) => [english(text), text]));
-  // The chain's remedy can begin with that of the other parts.
+  // Drop a text if another one begins with it, because the chain's remedy can start with the other parts' remedy.
   const isRepeated = (words: string) => [...distinct.keys()].some((other) => other.startsWith(`${words} `));
   return [...distinct].filter(([words]) => !isRepeated(words)).map(([, text]) => text);
 }

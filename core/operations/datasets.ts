@@ -1,4 +1,8 @@
-/** A member's operations on datasets, import presets and the watched folder. */
+/**
+ * Declares the calls with which the app and the command line import, list and publish an owner's datasets, and manage saved import settings
+ * (presets) and the folder that is watched for new files. Each entry gives a call's request and response schemas, and operation.ts explains
+ * the notation. A "part" is a dataset that holds chosen columns and a time range of another one, its source.
+ */
 
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
@@ -37,7 +41,10 @@ export const columnView = z.strictObject({
   scale: z.int().min(0).max(scaleMax),
 });
 export type ColumnView = z.infer<typeof columnView>;
-/** A text from a file, of any length. A window gets it shortened, like the titles of the file that it compares the text with. */
+/**
+ * A schema that accepts a text of any length, and shortens it.
+ * The app compares such a text with a file's column titles, so both must be shortened in the same way.
+ */
 const shortened = (lengthMax: number) =>
   z.string().overwrite((text) => visibleText(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`));
 /** Saved import settings. They apply to files whose column names match `header` (core/dataset/import/preset.ts). */
@@ -76,15 +83,15 @@ export const datasetView = z.strictObject({
   fileName: line(255),
   fileBytes: z.int(),
   fileSha256: id32,
-  /** Whether the dataset holds the imported file. A buyer of the whole dataset then gets that file too. */
+  /** Whether the dataset includes the imported file. A buyer of the whole dataset then gets that file too. */
   hasOriginal: z.boolean(),
-  /** New trades and parts use a second import of such a dataset, whose columns may differ. */
+  /** Set if the dataset has the old data format. New trades and parts then use a second import of its file, whose columns may differ. */
   isOfVersion1: z.boolean().exactOptional(),
   /** The zone of the times. Null for UTC. */
   zone: line(100).nullable(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
   part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
-  /** Whether it is the part of a sealed share. It cannot be offered, priced or proved. */
+  /** Whether the dataset was made for a sealed (end-to-end encrypted) share. Such a dataset cannot be offered, priced or proved. */
   sealed: z.boolean(),
   rows: z.int(),
   columns: z.array(columnView),
@@ -95,7 +102,7 @@ export const datasetView = z.strictObject({
   publishing: z.boolean(),
   /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
-  /** Set while the upload waits for the network. It is then sent without the user. */
+  /** Set while the upload waits for the network. It continues automatically. */
   isQueued: z.literal(true).exactOptional(),
   /** Whether `dataset.remove` can delete the dataset. That is possible only before it is published. */
   removable: z.boolean(),
@@ -138,12 +145,12 @@ const importRequest = z.strictObject({
   morePaths: z.array(input).exactOptional(),
   /** The default is the name of the first file. */
   name: z.string().min(1).optional(),
-  /** The columns to import, by their places in the result of an inspection or by their names. Null means all. */
+  /** The columns to import, by their indexes in the result of inspecting the file, or by their names. Null means all. */
   columns: z.union([z.array(z.int().min(0)).min(1), z.array(z.string()).readonly()]).nullable(),
   answers: importOptionsSchema.exactOptional(),
   /** Units by column name. They apply where neither the file nor `answers` gives a unit. */
   units: z.record(z.string(), z.string()).optional(),
-  /** The request whose units apply in the same way. */
+  /** A buyer's request whose units serve as defaults, like `units`. */
   requestId: id32.optional(),
   /** Saves the settings for later files. `accepted` lists the doubts that the owner has seen. The default is the doubts of this import. */
   savePreset: savePreset.optional(),
@@ -187,7 +194,9 @@ export const datasetOperations = {
     }),
     pageView(datasetView),
   ),
-  /** All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the agenda. */
+  /**
+   * All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the background jobs.
+   */
   'dataset.stored': noWindow.query(nothing, z.array(storedDataset)),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */
   'dataset.summary': vault.query(
@@ -230,11 +239,11 @@ export const datasetOperations = {
     datasetView.extend({ engine: proofEngine.exactOptional() }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),
-  /** Says that the recorded units are right, although the imported file disagrees. */
+  /** Records the user's confirmation that the dataset's units are right, although the imported file disagrees. */
   'dataset.confirm-units': vault.action(datasetRef, done),
   /** One sentence for each column with readings that an earlier import removed. The first call may read the whole original file. */
   'dataset.removedReadings': vault.query(datasetRef, z.array(localizedText)),
-  /** Says that those readings are rightly missing. */
+  /** Records the user's confirmation that the readings in `dataset.removedReadings` were rightly removed. */
   'dataset.confirm-gaps': vault.action(datasetRef, done),
   /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */
   'dataset.save': vault.task(

@@ -1,4 +1,8 @@
-/** A member's operations on delegates: homes with the keys of one pseudonym and without the phrase (docs/spec/delegates.md). */
+/**
+ * A delegate is a second home of a member, which trades unattended, for example on a gateway computer in a plant.
+ * It has the keys of one pseudonym and some coins, but not the member's recovery phrase (docs/spec/delegates.md).
+ * This file declares the calls with which a member adds, funds, renews and ends its delegates. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { noWindow, vault } from './operation.ts';
@@ -16,10 +20,10 @@ export const delegateView = z.strictObject({
   balance: wei.nullable(),
   /** The prices of its purchases that have not ended. */
   locked: wei,
-  /** The member's program tops the delegate up to this amount. The delegate passes on what it has above it. */
+  /** The member's program tops the delegate up to this amount. The delegate sends its earnings above this amount to `payout`. */
   workingBalance: wei,
   toppedUp: wei,
-  /** The most that the member's program still sends without being asked. */
+  /** How much more the member's program may send in automatic top-ups. */
   topUpsLeft: wei,
   payout: address,
   earned: wei,
@@ -33,10 +37,10 @@ export const delegateView = z.strictObject({
 });
 export type DelegateView = z.infer<typeof delegateView>;
 
-/** A name must not read as a number or an address, and must suit a folder. */
+/** A delegate's name. It must not look like a number or an address, and must be usable as a folder name. */
 export const delegateName = z.string().regex(/^(?!\d+$|0x)[^\p{C}/\\]{1,80}$/u);
 
-/** What to run on a gateway, inside the delegate's folder. */
+/** The commands that the user runs in the delegate's folder to start it on a gateway. */
 export const gatewayCommands = (version: string) => [
   `npm install --global ../vouchsafe-${version}.tgz`,
   'vouchsafe status --home .',
@@ -57,7 +61,9 @@ export const delegateOperations = {
   'delegate.list': vault.query(nothing, z.array(delegateView)),
   /** The latest deliveries that the chain shows, newest first. */
   'delegate.deliveries': vault.query(delegateRef, z.array(delegateDeliveryView)),
-  /** Reserves a number, and sends nothing. Returns the delegate of this name if there is one that has not been ended. */
+  /**
+   * Reserves a number for a new delegate, and sends nothing. If a delegate with this name exists and has not been ended, returns that one.
+   */
   'delegate.add': noWindow.task(
     z.strictObject({ name: line(80).min(1), workingBalance: wei, pseudonymIndex: z.int().min(0).optional(), payout: address.optional() }),
     delegateView,

@@ -1,10 +1,13 @@
-/** A member's operations that rename, archive and delete data. */
+/**
+ * Declares the calls with which the app and the command line rename, archive and delete a member's data. Deleting a published dataset takes
+ * several steps, because its open offers must be withdrawn, and each storage node must delete its copy. operation.ts explains the notation.
+ */
 import { z } from 'zod';
 import { vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { datasetRef, done, errorView, id32, line, offerRef, seconds } from './shapes.ts';
 
-/** What one storage node has answered. */
+/** One storage node's response to the deletion of a dataset. */
 export const nodeDeletionView = z.strictObject({
   number: z.int(),
   url: line(2000),
@@ -24,7 +27,7 @@ export const deletionView = z.strictObject({
   datasetId: id32,
   name: line(200),
   askedAtMs: z.int(),
-  /** `deleting`: the program will ask a storage node again, or has not come that far. */
+  /** `deleting` means that the program has yet to ask the storage nodes, or will ask one of them again. */
   state: z.enum(['deleting', 'deleted']),
   /** Empty until the nodes have been asked, and if the dataset never left this computer. */
   nodes: z.array(nodeDeletionView),
@@ -47,7 +50,9 @@ export const deletionOperations = {
       parts: z.array(datasetRef.extend({ name: line(200) })),
     }),
   ),
-  /** Begins or repeats a deletion. `parts` lists the deletions of its parts, which happen only `withParts`. */
+  /**
+   * Begins or retries a deletion. With `withParts`, the datasets that were cut from this one are deleted too, and are listed in `parts`.
+   */
   'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView) }), { cancellable: false }),
   /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */
   'deletion.list': vault.query(

@@ -1,11 +1,17 @@
-/** Where the deliveries of a subscription go: a folder, a CSV file or a bucket (docs/spec/deliveries.md). */
+/**
+ * A subscription buys a machine's readings period by period, and writes them to a destination: a folder with a Delta table, a growing CSV
+ * file, or an S3 bucket. This file has the schemas and checks for choosing that destination (docs/spec/deliveries.md).
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { sessionTokenLengthMax } from '../base/limits.ts';
 import { type Sentence, say, verbatim } from '../base/sentence.ts';
 import { line } from './shapes.ts';
 
-/** The handler checks the form of these fields, so that it can name the wrong one. */
+/**
+ * How to reach a bucket.
+ * The schema is deliberately loose, because the handler validates the fields, and can name the wrong one in its error.
+ */
 export const bucketAccess = z.strictObject({
   endpoint: z.string().max(300),
   region: z.string().max(300),
@@ -13,7 +19,7 @@ export const bucketAccess = z.strictObject({
   accessKeyId: z.string().max(1024).optional(),
   secretAccessKey: z.string().max(1024).optional(),
   sessionToken: z.string().max(sessionTokenLengthMax).optional(),
-  /** In place of keys: the profile in ~/.aws that stores them. */
+  /** The profile in ~/.aws from which to read the keys, if they are not given here. */
   awsProfile: z.string().max(1024).optional(),
 });
 export type BucketAccess = z.infer<typeof bucketAccess>;
@@ -21,7 +27,10 @@ export type BucketAccess = z.infer<typeof bucketAccess>;
 const askedAccess = bucketAccess.partial({ region: true });
 export type AskedAccess = z.infer<typeof askedAccess>;
 
-/** A window never gives a secret, an AWS profile or a local path. Without `accessKeyId`, the secret window asks for a profile. */
+/**
+ * The bucket settings that the app's ordinary window may send. It never sends a secret, an AWS profile or a local path.
+ * A separate window asks for the secret key, or for a profile if `accessKeyId` is missing.
+ */
 export const windowBucket = bucketAccess
   .pick({ endpoint: true, region: true, virtualHosted: true, accessKeyId: true })
   .extend({ address: line(1100).regex(/^s3:\/\//) });
@@ -34,10 +43,13 @@ export const KEEP_DAYS_MAX = 36_500;
 const keepDays = z.int().min(1).max(KEEP_DAYS_MAX);
 
 export const destinationFields = {
-  /** Without it, a table keeps its setting, and a new one does not compact. `if-new` turns it on only for a new Delta table. */
+  /**
+   * Whether to merge the table's small files. If omitted, an existing table keeps its setting, and a new one does not compact.
+   * `if-new` turns compaction on only for a new Delta table.
+   */
   compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
   bucket: askedAccess.optional(),
-  /** The home drops its copy of a period in the table this many days after the period's end. Null keeps all copies. */
+  /** Once a period is in the table, the home deletes its own copy this many days after the period's end. Null keeps all copies. */
   keepDays: keepDays.nullish(),
 };
 
@@ -56,7 +68,10 @@ export function invalidDestination(what: Sentence, remedy: Sentence = say`Correc
   return new AppError('DESTINATION_INVALID', { what, consequence: 'Nothing was changed.', remedy });
 }
 
-/** Refuses an address, but not a Windows drive. The error names only the scheme, because the rest can hold a password. */
+/**
+ * Throws if the text is a URL and not a local path. A Windows drive such as `C:` is accepted.
+ * The error names only the URL's scheme, because the rest can hold a password.
+ */
 export function requireLocalPath(text: string): void {
   const [scheme] = /^[a-z][a-z\d+.-]{1,30}:(?=(?:[a-z\d]+:)*[/\\@])/i.exec(text.trim()) ?? [];
   if (scheme === undefined) return;
@@ -66,7 +81,10 @@ export function requireLocalPath(text: string): void {
   );
 }
 
-/** `prefix` is empty or ends in a slash. Readers disagree about how to escape other characters than the allowed ones. */
+/**
+ * Parses `s3://bucket/path`, and throws if it is invalid. `prefix` is empty or ends in a slash.
+ * Only a few characters are allowed, because the tools that read the table escape other characters in different ways.
+ */
 export function parseBucketAddress(text: string): { readonly address: string; readonly name: string; readonly prefix: string } {
   const [, name, folders = ''] = /^s3:\/\/([a-z\d][\w.-]{2,254})((?:\/[\w=-][\w.=-]*)*)\/?$/i.exec(text) ?? [];
   if (name === undefined || folders.length > 800)

@@ -1,4 +1,8 @@
-/** Saving the evidence of a trade, and the result of verifying it. Verifying needs no home, so it is no operation of a member. */
+/**
+ * An evidence file lets an auditor verify a finished trade offline.
+ * This file declares the calls with which an owner or a buyer saves one (see operation.ts for the notation), and the schema of a
+ * verification's result. Verifying is not among the calls, because it needs no member's home.
+ */
 import { z } from 'zod';
 import { holder, tradeRef } from './protection.ts';
 import { requirementWordsView } from './requests.ts';
@@ -38,12 +42,12 @@ export const evidenceView = z.strictObject({
 export type EvidenceView = z.infer<typeof evidenceView>;
 
 export const evidenceOperations = {
-  /** Says what the file would reveal. `revealsWithData` is null if this home lacks the table. */
+  /** Lists what the evidence would reveal, without and with the traded data. `revealsWithData` is null if this home lacks the data. */
   'evidence.plan': holder.query(
     tradeRef,
     z.strictObject({ reveals: z.array(localizedText), revealsWithData: z.array(localizedText).nullable() }),
   ),
-  /** `keepsExisting` refuses to replace a file. */
+  /** Writes the evidence file. With `keepsExisting`, it fails instead of replacing a file. */
   'evidence.save': holder.task(
     tradeRef.extend({ path, withData: z.boolean(), keepsExisting: z.boolean().exactOptional() }),
     savedFile.extend({ bytes: z.int().exactOptional() }),

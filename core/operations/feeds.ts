@@ -1,4 +1,9 @@
-/** A member's operations on feeds: series of one source, sold period by period (docs/spec/feeds.md). */
+/**
+ * Declares the calls with which an owner creates and manages feeds (docs/spec/feeds.md).
+ * A feed takes series (one sensor's readings each) from a source, which is a connection to a machine, and sells them period by period, for
+ * example each hour. It can follow a template, in which a buyer has prescribed the columns and periods.
+ * In the app, these calls run in a background process, the delegate (see operation.ts).
+ */
 
 import { z } from 'zod';
 import { type FeedSetting, gapWaitSetting, mapFeedSettings, WAIT_SECONDS_MAX } from '../base/feed-settings.ts';
@@ -19,7 +24,9 @@ import { requirementWordsView } from './requests.ts';
 import { acceptUnsealed, address, errorView, id32, line, localizedText, nothing, shortName, wei } from './shapes.ts';
 import { seriesName, sourceRef } from './sources.ts';
 
-/** The app sets aside the deposits for one subscriber's 24 open offers. Each sale frees its deposit again. */
+/**
+ * Returns the coins that the app reserves for a feed: the deposits for one subscriber's 24 open offers. Each sale frees its deposit again.
+ */
 export function feedDeposits(price: bigint): bigint {
   return 24n * depositOf({ price });
 }
@@ -37,15 +44,19 @@ export const columnChoice = z.strictObject({
   series: seriesName,
   title: z.string().max(300).optional(),
   unit: z.string().max(100).optional(),
-  /** The value of an interval. The default is that of `every`, but `last` replaces the mean of a counter, a code or a state. */
+  /**
+   * How the readings of an interval are reduced to one value.
+   * The default comes from the feed's `every`, except that counters, codes and states use `last` instead of the mean.
+   */
   take: z.enum(takes).optional(),
 });
 
 export type ColumnChoice = z.infer<typeof columnChoice>;
 
 /**
- * Under a template, `title` names the template's column, and `unit` is that of the series, if the source leaves it open.
- * An optional column without a `series` stays empty. `isDifference` answers whether a converted temperature is a difference.
+ * A column of a feed that may follow a template. `title` then names the template's column, and `unit` gives the series' unit if the source
+ * does not. An optional column with a null `series` stays empty. `isDifference` says whether a temperature that needs converting is a
+ * temperature difference.
  */
 export const matchedColumn = columnChoice.extend({ series: seriesName.nullable(), isDifference: z.boolean().optional() });
 
@@ -58,10 +69,10 @@ const promises = z.strictObject({
   terms: z.string().nullable().optional(),
   between: z.array(z.strictObject({ title: z.string(), low: z.string().max(100), high: z.string().max(100) })),
   minRows: z.int().min(1).optional(),
-  /** The percentage of the values that the sampling rate gives. */
+  /** The percentage of the expected values, at the sampling rate, that each period must have. */
   coverage: z.number().min(1).max(100).nullable().optional(),
   maxGapSeconds: z.int().min(1).max(WAIT_SECONDS_MAX).nullable().optional(),
-  /** A change applies from now on. Null means around the clock. */
+  /** The machine's working hours. A change applies from now on. Null means around the clock. */
   hours: workingHoursSchema.nullable().optional(),
 });
 
@@ -80,27 +91,27 @@ export const feedChoice = feedRef.extend({
   periodSeconds: z.int(),
   zone: z.string().max(100).optional(),
   every: z.strictObject({ ms: z.int().min(1), take: z.enum(takes) }).optional(),
-  /** A time in the first period. The default is the first whole period in the journal. */
+  /** A time within the feed's first period. The default is the first whole period that the source has stored. */
   fromMs: z.int().optional(),
   checkOnDelivery: z.boolean(),
   /** Whether the listing shows a chart of a past period. The default is true. */
   chart: z.boolean().optional(),
-  /** If no past period gives a chart, the first suitable period that closes does. */
+  /** If no past period is suitable for the chart, add the chart later, from the first suitable period. */
   chartLater: z.boolean().optional(),
   /** Promises to record each period within this time after its end. The first period then defaults to the current one. */
   recordWithinSeconds: z.int().optional(),
   ...chosenSettings,
   admits: admitted,
-  /** For an unlisted feed. */
+  /** Whether buyers of a feed that is available only by link also need the owner's approval. */
   needsApproval: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
-  /** The feed must fit it. `columns` then begins with its titles. */
+  /** A template that the feed must fit. `columns` must then begin with the template's titles. */
   template: templateSchema.optional(),
   acceptUnsealed,
 });
 export type FeedChoice = z.infer<typeof feedChoice>;
 
-/** Returns all that a template decides of a choice. */
+/** Returns the feed settings that the template fixes. */
 export function templateChoice(template: Template) {
   const { cadence, promise, everyReading, recordWithinSeconds } = template;
   return {
@@ -114,13 +125,16 @@ export function templateChoice(template: Template) {
   };
 }
 
-/** Returns the choice of a feed that has the template's shape, and promises nothing. */
+/** Returns the settings for a feed that has the template's periods and rows, but makes none of its promises. */
 export function unpromisedChoice(template: Template) {
   const nothingPromised = { between: [], minRows: 1, coverage: null, maxGapSeconds: null, recordWithinSeconds: undefined };
   return { ...templateChoice(template), ...nothingPromised, checkOnDelivery: true };
 }
 
-/** Fills in the default settings. The default grace and wait shrink as far as a template's deadline needs. */
+/**
+ * Fills in the default settings.
+ * The default waiting times for late readings are shortened as far as the template's recording deadline requires.
+ */
 export function settingsUnder(template: Template | null, chosen: z.input<typeof feedSettings>): FeedSettings {
   const settings = feedSettings.parse(chosen);
   const spareSeconds = (template?.recordWithinSeconds ?? Infinity) - RECORDING_SECONDS;
@@ -129,13 +143,18 @@ export function settingsUnder(template: Template | null, chosen: z.input<typeof 
   return { ...settings, graceSeconds, waitSeconds };
 }
 
-/** `between` sets the ranges that it names, and keeps the others. `coverage` measures the sampling rates again. */
+/**
+ * A change to a feed. `between` sets the ranges that it names, and keeps the others. Setting `coverage` measures the sampling rates again.
+ */
 const feedChange = feedRef.extend({
   ...promises.partial().shape,
   dropRanges: z.array(z.string().max(300)).optional(),
-  /** A column with the title of one of the template's gets that position, unit and rule. So an absent column can get its series. */
+  /**
+   * Columns to add. A column whose title is in the template takes its position, unit and interval rule from there.
+   * This is how an empty optional column gets a series.
+   */
   addColumns: z.array(matchedColumn).optional(),
-  /** A newer template, which the feed must fit. Its further columns are absent unless `addColumns` has them. */
+  /** A newer template, which the feed must fit. Its new columns stay empty unless `addColumns` gives them a series. */
   template: templateSchema.optional(),
   gapWaitSeconds,
   acceptUnsealed,
@@ -176,11 +195,11 @@ export const feedView = z.strictObject({
   price: wei,
   admits: admitted,
   needsApproval: z.boolean(),
-  /** Whether only the partners of its shares get it. */
+  /** Whether only partners whom the owner has invited and confirmed get the feed. */
   partnersOnly: z.boolean(),
-  /** Whether its shares are sealed. It then takes no price. */
+  /** Whether the data is sealed, so that only the owner and its partners can read it. A sealed feed cannot have a price. */
   sealed: z.boolean(),
-  /** Set if a sealed share with these conditions needs `publicConditions`. It says what they show. */
+  /** What the feed's public conditions would reveal. Set if sealing the feed needs the owner's consent to that (`publicConditions`). */
   needsConsent: localizedText.nullable(),
   /** The name of the template that it was made from. */
   template: line(80).nullable(),
@@ -212,7 +231,7 @@ export const feedView = z.strictObject({
   late: z.int(),
   /** The latest 48 periods, oldest first. */
   recent: z.array(feedPeriodView),
-  /** False if no program keeps this home going. */
+  /** False if no running program does this home's background work. */
   isKeptGoing: z.boolean(),
   warnings: z.array(localizedText),
   obstacle: errorView.nullable(),
@@ -228,11 +247,17 @@ export const feedPlanView = z.strictObject({
   suggested: feedChoice.shape.between,
   /** The completeness that most past periods meet. */
   suggestedPromise: promiseView.pick({ coverage: true, maxGapSeconds: true }),
-  /** Set if rows are split, a period has too many cells, or a series reports only changes. */
+  /**
+   * A suggestion to write one row for each interval.
+   * Set if the series' readings fall into separate rows, a period has too many cells, or a series reports only changes.
+   */
   suggestedEvery: feedChoice.shape.every.unwrap().extend({ why: localizedText }).nullable(),
-  /** The counters, codes and states that would get their mean. */
+  /** Better interval rules for the counters, codes and states that would otherwise be averaged. */
   suggestedTakes: cadenceView.shape.takes,
-  /** Set if the edges of a shift would miss the promised completeness, and would meet it with periods of this length. */
+  /**
+   * A better period length.
+   * Set if the periods at the start and end of a shift would miss the promised completeness, and would meet it with this length.
+   */
   suggestedPeriodSeconds: z.int().nullable(),
   warnings: z.array(localizedText),
   /** An example of each conversion, the absent columns, and which periods are withheld or wait. */
@@ -245,7 +270,7 @@ export const feedPlanView = z.strictObject({
 export type FeedPlanView = z.infer<typeof feedPlanView>;
 
 export const feedOperations = {
-  /** Checks a choice, and tells what the feed would do. It changes nothing. With `isChange`, the feed may exist. */
+  /** A dry run: validates the settings, and reports what the feed would do. With `isChange`, a feed of this name may already exist. */
   'feed.plan': delegate.query(feedChoice.extend({ isChange: z.boolean().optional() }), feedPlanView, {
     windowRequest: (request) => request.omit({ pseudonymIndex: true }),
   }),
@@ -264,11 +289,14 @@ export const feedOperations = {
   ),
   /** A paused feed closes no period and makes no offer. */
   'feed.pause': delegate.action(feedRef, feedView),
-  /** With `skipsPaused`, the periods that the pause has touched never leave. */
+  /** Resumes a paused feed. With `skipsPaused`, the periods that overlap the pause are never sent. */
   'feed.resume': delegate.action(feedRef.extend({ skipsPaused: z.boolean().optional() }), feedView),
   'feed.end': delegate.task(feedRef, feedView, { cancellable: false, funds: 'feed' }),
   'feed.approve': delegate.action(feedRef.extend({ buyer: address, approved: z.boolean() }), feedView),
-  /** Makes an ordinary dataset from a stretch of a source's journal. The default is all series. The app puts it into the vault. */
+  /**
+   * Makes an ordinary dataset from a time range of a source's stored readings. By default it takes all series.
+   * The app stores the dataset in the profile's main home.
+   */
   'source.import': delegate.task(
     sourceRef.extend({
       fromMs: z.int(),

@@ -1,4 +1,8 @@
-/** A buyer's operations on fleets: many feeds of one shape in one table (docs/spec/fleets.md). */
+/**
+ * Declares the calls with which a buyer manages fleets (docs/spec/fleets.md). A fleet collects the readings of many similar machines in one
+ * table. Each machine is a subscribed feed, which delivers period by period, and the fleet's template says which columns and ranges all
+ * feeds should have. In the app, these calls run in a background process, the delegate (see operation.ts).
+ */
 
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
@@ -27,20 +31,20 @@ export const fleetMachineView = z.strictObject({
   /** The feed's title, which its owner has chosen. */
   title: line(120),
   owner: address,
-  /** Set if the machine has joined by this customer's invitation. */
+  /** The customer through whose invitation the machine has joined, if any. */
   customer: line(80).nullable(),
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
   /** For a shared feed, until its first delivery: the code by which the owner confirms the buyer. */
   code: line(40).nullable(),
-  /** The same code for a sealed feed, also after the confirmation. */
+  /** The same code for a sealed (end-to-end encrypted) feed. It stays available after the confirmation. */
   sealedCode: line(40).nullable(),
   readers: subscriptionView.shape.readers,
   health: healthView,
-  /** Its health or one of its findings needs attention, or paid periods cannot go into the table. */
+  /** Whether the machine's health or one of its findings needs attention, or paid periods cannot be written to the table. */
   needsAttention: z.boolean(),
-  /** The latest finding of each kind in the last 30 days, and how many periods have that kind. */
+  /** The problems found in the periods of the last 30 days: the latest of each kind, with the number of affected periods. */
   findings: z.array(periodFinding.extend({ count: z.int(), needsAttention: z.boolean() })),
   /** For an invited machine: how many periods of the last 30 days have met the template. */
   metTemplate: z.int().nullable(),
@@ -48,7 +52,9 @@ export const fleetMachineView = z.strictObject({
   absentColumns: z.array(z.string()),
   /** The columns that the owner converts, each with the unit that its source has. */
   conversions: z.array(z.strictObject({ title: z.string(), from: z.string() })),
-  /** The machine of the same owner whose unbought first offer keeps this one from getting any. */
+  /**
+   * Another machine of the same owner that blocks this one. The owner makes no further offer until that machine's first offer is bought.
+   */
   heldUpBy: line(80).nullable(),
   /** When the latest delivery was paid, which follows its arrival. */
   lastArrivalMs: z.int().nullable(),
@@ -56,9 +62,12 @@ export const fleetMachineView = z.strictObject({
   lastDeliveryMs: z.int().nullable(),
   /** The percentage of the due periods of the last 30 days that were delivered. Null if none was due. */
   deliveredPercent: z.number().nullable(),
-  /** The released name of `deliveredPercent`. Everywhere else, coverage counts readings. */
+  /**
+   * The same value as `deliveredPercent`, under the name that earlier releases used.
+   * Everywhere else, "coverage" counts readings and not periods.
+   */
   coverage: z.number().nullable(),
-  /** These count all subscriptions of the machine. */
+  /** This field and the next two are totals over all subscriptions of the machine. */
   paid: z.int(),
   spent: wei,
   notInTable: z.int(),
@@ -83,22 +92,25 @@ export const fleetSummaryView = z.strictObject({
 });
 export type FleetSummaryView = z.infer<typeof fleetSummaryView>;
 
-/** The worst machine comes first. */
+/** A fleet with its machines, of which those in the worst state come first. */
 export const fleetView = fleetSummaryView.extend({
   template: templateSchema,
   /** Whether the table and the export say of each row if its period has met the template. */
   checkColumns: z.boolean(),
-  /** The sums of the machines that can still buy. */
+  /** The total budget of the machines whose subscriptions can still buy. */
   budget: wei,
   budgetLeft: wei,
   machines: z.array(fleetMachineView),
 });
 export type FleetView = z.infer<typeof fleetView>;
 
-/** With `replaces`, a machine whose subscription is over goes on with another feed. */
+/** A feed to add as a machine. With `replaces`, an existing machine whose subscription has ended continues with this feed. */
 const machineChoice = machineRef.extend({ listing, ownerName, replaces: z.boolean().optional() });
 
-/** The unit is written as people do. Without `take`, the template's rule for intervals applies. */
+/**
+ * A column to add to the template. `unit` may use everyday spelling, such as °C.
+ * `take` says how an interval is reduced to one value, and defaults to the template's rule.
+ */
 const addedColumn = z.strictObject({
   title: z.string().max(300),
   unit: z.string().max(100),
@@ -107,11 +119,16 @@ const addedColumn = z.strictObject({
 });
 export type AddedColumn = z.infer<typeof addedColumn>;
 
-/** A table cannot lose a column, so this cannot be turned off. */
+/**
+ * Adds columns that say whether each row's period has met the template. This cannot be turned off, because a table cannot lose a column.
+ */
 const checkColumns = z.literal(true).optional();
 
 export const fleetOperations = {
-  /** Takes the shape from the feed `like`, or from the text of a template's file. A new table compacts by default. */
+  /**
+   * Creates a fleet. The template is derived from the feed `like`, or is read from the text of a template file.
+   * A new table compacts its files by default.
+   */
   'fleet.create': delegate.task(
     fleetRef.extend({
       like: listing.optional(),
@@ -136,16 +153,16 @@ export const fleetOperations = {
     windowResponse: (response) => response.nullable(),
   }),
   /**
-   * Refuses what `fleet.add` would refuse, and changes nothing. `subscriptionId` is set if the home buys that feed already.
-   * A replacing feed with a price is bought only from `fromMs` on, because the table has the machine until then.
+   * A dry run of `fleet.add`. `subscriptionId` is set if the home already buys that feed.
+   * If a paid feed replaces another, it is bought only from `fromMs` on, because the table already has the machine's earlier readings.
    */
   'fleet.check': delegate.query(
     machineChoice,
     z.strictObject({ subscriptionId: line(66).nullable(), version: z.int(), fromMs: z.int().nullable(), warnings: z.array(localizedText) }),
   ),
   /**
-   * Makes a feed a machine. All its subscriptions, also later ones, then write into the fleet's table. Repeating it is harmless.
-   * It buys nothing: call `fleet.check`, then subscribe or accept the invitation, and then call this.
+   * Adds a feed to the fleet as a machine. All its subscriptions, including later ones, then write into the fleet's table. Safe to repeat.
+   * This call buys nothing, so first call `fleet.check`, then subscribe or accept the invitation, and then call this.
    */
   'fleet.add': delegate.task(machineChoice, fleetMachineView, { cancellable: false }),
   /** Stops the machine's subscription. A machine without deliveries is forgotten. Any other stays listed, and keeps its rows. */
@@ -172,6 +189,6 @@ export const fleetOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
-  /** Forgets the fleet. Its table stays, and its subscriptions go on as single ones. */
+  /** Removes the fleet. Its table is kept, and its subscriptions continue individually. */
   'fleet.dissolve': delegate.task(fleetRef, done, { cancellable: false }),
 } as const;

@@ -1,4 +1,8 @@
-/** The operations that create a network or a node, and that change the nodes. They are part of the operator's table. */
+/**
+ * Declares the calls with which an operator creates a network or a node (one company's set of services), and adds, removes or moves nodes.
+ * Each entry gives a call's request and response schemas, and operation.ts explains the notation. operator.ts includes these calls in the
+ * table of all operator calls.
+ */
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
 import { foundingProgressSchema } from '../sharing/nodes/founding-progress.ts';
@@ -8,7 +12,7 @@ import { address, done, id32, line, nothing, path, shortName } from './shapes.ts
 
 export const authorityAddresses = z.array(line(400)).max(authoritiesMax);
 export const host = line(253).trim().min(1);
-/** The port 0 means a free port. In a move, it means the present one. */
+/** A TCP port. 0 means any free port, or the current port if a node is being moved. */
 export const port = z.int().min(0).max(65_535);
 export const nodePorts = { port, validatorPort: port };
 
@@ -39,7 +43,10 @@ export const foundingOperations = {
     z.strictObject({ name: shortName, address: line(400), account: address }),
   ),
   'ownNetwork.upgrade': noWindow.task(nothing, shape.pick({ proxies: true })),
-  /** These three only propose, and the nodes do the rest. Null means that the change is already in effect. */
+  /**
+   * This call and the next two only propose a change, which the nodes carry out once it is approved.
+   * They return null if the change is already in effect.
+   */
   'ownNetwork.found': operator.task(
     z.strictObject({ name: shortName.optional(), addresses: authorityAddresses.min(1) }),
     foundingProgressSchema.nullable(),
@@ -53,7 +60,9 @@ export const foundingOperations = {
     cancellable: false,
     windowRequest: () => plan.extend({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
   }),
-  /** The progress of these two has the form that the proposal returned. */
+  /**
+   * This call and the next wait until a proposed change has finished. They report progress in the format that the proposing call returned.
+   */
   'ownNetwork.awaitFounding': noWindow.task(nothing, shape.pick({ name: true })),
   'ownNetwork.awaitPlan': noWindow.task(z.strictObject({ id: id32 }), planProgressSchema),
 } as const;

@@ -1,4 +1,8 @@
-/** Whether data flows through a source, a feed or a subscription (docs/spec/health.md). */
+/**
+ * A health status says whether data is flowing through a source (a connection to a machine), a feed (which sends its readings), or a
+ * subscription (which receives them). If not, it gives the cause and a remedy.
+ * This file has its schema, and declares the call that lists all statuses (docs/spec/health.md).
+ */
 import { z } from 'zod';
 import { delegate } from './operation.ts';
 import { aboutView, line, localizedText } from './shapes.ts';
@@ -6,7 +10,7 @@ import { webhookOperations } from './webhook.ts';
 
 export const healthView = z.strictObject({
   state: z.enum(['working', 'late', 'stopped']),
-  /** Null if no program runs. */
+  /** When the state began. Null if no program is running in this home. */
   sinceMs: z.int().nullable(),
   cause: z.enum([
     'flowing',
@@ -44,7 +48,7 @@ export const healthEntryView = z.strictObject({
 export type HealthEntryView = z.infer<typeof healthEntryView>;
 
 export const healthOperations = {
-  /** Lists all that have not ended. It also answers without the chain. */
+  /** Lists the health of all sources, feeds and subscriptions that have not ended. Works while the chain is unreachable. */
   'health.list': delegate.query(z.strictObject({ withoutFleets: z.boolean().optional() }), z.array(healthEntryView), {
     withoutDelegate: 'empty',
   }),

@@ -1,4 +1,7 @@
-/** A member's operations on its history, and on the people that it has traded with. */
+/**
+ * Declares the calls with which the app and the command line show a member's history of chain events, its pending transactions, and the
+ * other members that it has dealt with. Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { confirmedNameView } from './confirmed-names.ts';
@@ -63,7 +66,10 @@ export const outboxView = z.strictObject({
   since: z.int(),
 });
 
-/** The words that the user sees for steps and roles, such as `Ended.paid` and `owner`. A search finds them too. */
+/**
+ * The displayed labels of steps and roles, keyed by ids such as `Ended.paid` and `owner`.
+ * The caller sends them so that a search also matches what the user sees.
+ */
 const labels = z.record(z.string().max(100), z.string().max(200)).optional();
 
 export const historyOperations = {
@@ -75,7 +81,10 @@ export const historyOperations = {
   /** The events of any member's offer, its request and its dataset, oldest first. Null if the chain has no such offer. */
   'activity.offer': noWindow.query(offerRef, z.array(eventView.pick({ event: true, blockNumber: true, transactionHash: true })).nullable()),
   'activity.export': vault.task(z.strictObject({ path }), savedFile, { saveAs: 'activity.csv', windowRequest: () => nothing }),
-  /** Trading partners, the buyers of open requests, named addresses and own pseudonyms. `first` comes first, then those with most trades. */
+  /**
+   * Lists trading partners, the buyers of open requests, named addresses and the member's own pseudonyms.
+   * The address in `first` leads the list, followed by those with the most trades.
+   */
   'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
   /** The own pseudonyms, and the addresses with a private or an unconfirmed name. This query needs no network. */
   'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true }))),
@@ -84,13 +93,19 @@ export const historyOperations = {
     z.strictObject({ addresses: z.array(address).optional(), refresh: z.boolean().optional() }),
     z.array(confirmedNameView),
   ),
-  /** With `ofShare`, the name comes from another home's share, and a typed name goes before it. */
+  /**
+   * Gives an address a private name. `ofShare` means that the name was copied from a share in another home.
+   * A name that the user typed takes precedence over such a name.
+   */
   'person.name': vault.action(z.strictObject({ address, name: line(80).trim(), ofShare: z.boolean().optional() }), done, {
     windowRequest: (request) => request.omit({ ofShare: true }),
   }),
-  /** The confirmed partners of this home's shares. The app passes those of a profile's delegate on to its vault. */
+  /**
+   * Lists the confirmed partners with whom this home shares data.
+   * The app copies them from a profile's background home (its delegate) to its main home.
+   */
   'person.partners': noWindow.query(nothing, z.array(z.strictObject({ address, name: line(80) }))),
-  /** The real name under which the member applied. Only a form that shows it may ask. Works offline. */
+  /** Returns the real name under which the member applied. Call it only from a form that shows this name. Works offline. */
   'person.me': vault.query(nothing, z.strictObject({ appliedName: line(1000).nullable() })),
   /** Whether this home has done anything with a price. Works offline. */
   'person.usesCoins': vault.query(z.strictObject({ inDelegate: z.boolean().optional() }), z.strictObject({ usesCoins: z.boolean() }), {

@@ -1,4 +1,8 @@
-/** A member's operations on its membership, pseudonyms and coins. */
+/**
+ * Declares the calls with which a user applies for membership, enrols and renews pseudonyms, and withdraws coins. A pseudonym is one of the
+ * member's accounts on the chain. It can trade while it is enrolled, that is, while the network's authorities certify that it belongs to a
+ * known member. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { admissionSchema } from '../sharing/admission.ts';
@@ -7,7 +11,10 @@ import { noWindow, vault } from './operation.ts';
 import { address, applicationIdText, errorView, line, nothing, roleName, seconds, wei } from './shapes.ts';
 
 const pseudonymView = z.strictObject({ index: z.int(), address });
-/** `expires` is the last valid second of the enrolment. A field is null while the chain cannot tell it. */
+/**
+ * A pseudonym with its state on the chain. `expires` is the last valid second of its enrolment.
+ * A field is null while its value cannot be read from the chain.
+ */
 const accountView = pseudonymView.extend({
   balance: wei.nullable(),
   credit: wei.nullable(),
@@ -39,7 +46,7 @@ export const identityView = z.strictObject({
   /** A further role that is not added yet. `problem` says why the background work cannot finish it. */
   roleRequest: roleRequestView.extend({ problem: errorView.nullable() }).exactOptional(),
   pseudonyms: z.array(accountView),
-  /** Whether the home has no pseudonym although the chain knows one of its recovery phrase. */
+  /** Whether a restore is possible: the home has no pseudonym, but the chain knows one that derives from its recovery phrase. */
   isRestorable: z.boolean(),
   /** Whether a pseudonym is about to expire, or has expired, and is not renewed yet. */
   isRenewalDue: z.boolean(),
@@ -63,7 +70,7 @@ export type AdmissionView = z.infer<typeof admissionView>;
 
 export const identityOperations = {
   'identity.get': vault.query(nothing, identityView),
-  /** What the home itself knows. `roles` is a bit mask. This query needs no network. */
+  /** Returns the membership as the home has stored it. `roles` is a bit mask. This query needs no network. */
   'identity.stored': noWindow.query(
     nothing,
     z.strictObject({
@@ -72,12 +79,15 @@ export const identityOperations = {
       /** The name with which the member joined, if the home has stored it. */
       realName: z.string().nullable(),
       pseudonyms: z.array(pseudonymView).readonly(),
-      /** Set if the home is a delegate. */
+      /** Set if the home is a delegate, which trades unattended with one of the member's pseudonyms. */
       delegate: z.strictObject({ number: z.int(), name: line(80), payout: address, workingBalance: wei }).exactOptional(),
     }),
   ),
   'identity.application': noWindow.query(nothing, admissionView),
-  /** The home keeps `admission` until its authority has answered. A refused admission leaves an ordinary application. */
+  /**
+   * Applies for membership. `admission` is the operator's advance approval from an invitation, and the home keeps it until the issuing
+   * authority has answered. If the admission is refused, the application waits for the operator like any other.
+   */
   'identity.apply': vault.task(
     z.strictObject({
       realName: z.string().min(1),
@@ -88,13 +98,19 @@ export const identityOperations = {
     admissionView,
     { windowRequest: (request) => request.omit({ admission: true }) },
   ),
-  /** Keeps an admission for the next request about the application. A member leaves it unused. */
+  /** Stores an admission, to be sent with the next request about the application. It stays unused if the user is already a member. */
   'identity.addAdmission': noWindow.action(z.strictObject({ admission: admissionSchema }), nothing),
-  /** Safe to repeat. A repeated call or the background work finishes a pending request. `again` reopens a refused one. */
+  /**
+   * Asks for a further role. Safe to repeat: a repeated call or the background work finishes a pending request.
+   * `again` reopens a refused one.
+   */
   'identity.addRole': noWindow.task(z.strictObject({ role: roleName, again: z.boolean().optional() }), roleRequestView),
-  /** Returns all of the member's pseudonyms. */
+  /** Enrols new pseudonyms, and returns all of the member's pseudonyms. */
   'identity.enrol': vault.task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() })),
-  /** The amount that most authorities grant, and whether they are a majority. Null if no authority reports a grant. */
+  /**
+   * Returns the starting coins that the largest number of authorities grant, and whether those authorities are a majority.
+   * Null if none reports a grant.
+   */
   'identity.startingCoins': noWindow.query(nothing, z.strictObject({ wei, isAgreed: z.boolean() }).nullable()),
   /** Renews one pseudonym or all. An enrolment with more than half of its time left stays as it is. */
   'identity.renew': vault.task(
@@ -102,7 +118,7 @@ export const identityOperations = {
     z.strictObject({ pseudonyms: z.array(pseudonymView.extend({ expires: seconds, isRevoked: z.boolean(), isRenewed: z.boolean() })) }),
     { cancellable: false },
   ),
-  /** `blockNumber` is null if there was nothing to withdraw. */
+  /** Withdraws a pseudonym's balance from the market. `blockNumber` is null if there was nothing to withdraw. */
   'identity.withdraw': vault.task(
     z.strictObject({ pseudonymIndex: z.int().min(0), to: address }),
     z.strictObject({ wei, blockNumber: z.int().nullable() }),

@@ -1,4 +1,9 @@
-/** The operations of an invited fleet: a maker's on its customers, and a customer's on what it supplies (docs/spec/invited-fleets.md). */
+/**
+ * A machine maker invites its customers to send their machines' readings into one table, a fleet, whose columns a template prescribes
+ * (docs/spec/invited-fleets.md). This file declares the calls of both sides: `customer.*` for the maker, and `supply.*` for a customer.
+ * An invitation is a file, which is bound to the first account that uses it.
+ * A delegate is a member's second home, which runs unattended. operation.ts explains the notation.
+ */
 import { z } from 'zod';
 import { type Sentence, say } from '../base/sentence.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/admission.ts';
@@ -15,9 +20,9 @@ const customerRef = fleetRef.extend({ customer: customerName });
 const titles = z.array(line(300));
 
 export const customerMachineView = z.strictObject({
-  /** The customer's name for it. */
+  /** The customer's name for the machine. */
   name: line(80),
-  /** Its name in the fleet. */
+  /** The machine's name in the fleet. */
   machine: line(80),
   /** `joining`: the maker's program has not decided yet. `removed`: by the maker. */
   state: z.enum(['joining', 'running', 'paused', 'ended', 'refused', 'removed']),
@@ -33,12 +38,12 @@ export const customerView = z.strictObject({
   invitationId: line(18),
   /** `invited`: nobody has used the file. `contested`: several pseudonyms have used it, and none is bound. */
   state: z.enum(['invited', 'bound', 'contested', 'withdrawn']),
-  /** The maker tells it by phone. It is the same for all customers. */
+  /** The code that the maker tells the customer by phone, to show that the invitation is genuine. It is the same for all customers. */
   code: line(40),
   invitedAtMs: z.int(),
   machinesMax: z.int(),
   terms: id32.nullable(),
-  /** The admission in the newest file. */
+  /** The id of the admission (the operator's advance approval of the customer) in the newest invitation file. */
   admissionId: line(18).nullable(),
   bound: address.nullable(),
   secondUses: z.array(address),
@@ -49,8 +54,8 @@ export type CustomerView = z.infer<typeof customerView>;
 
 export const customerOperations = {
   /**
-   * Opens a customer's invitation, or finds it. Repeating it changes only the limit. `terms` is the text of the terms of use.
-   * `again` withdraws the present invitation, and opens another.
+   * Creates a customer's invitation. If one exists, only its limit of machines is updated. `terms` is the text of the terms of use.
+   * `again` withdraws the current invitation, and creates a new one.
    */
   'customer.invite': delegate.action(
     customerRef.extend({
@@ -65,9 +70,9 @@ export const customerOperations = {
     customerRef.extend({ path, ...invitationExtrasSchema.omit({ invitee: true }).shape }),
     customerView.extend({ path }),
   ),
-  /** By name. It asks no storage node. */
+  /** Lists a fleet's customers by name, without contacting the storage nodes. */
   'customer.list': delegate.query(fleetRef, z.array(customerView)),
-  /** Reads the mailboxes, and adds the new machines, as the background work does. */
+  /** Fetches the customers' messages from the storage nodes now, and adds their new machines. The background work does the same. */
   'customer.refresh': delegate.action(fleetRef, z.array(customerView)),
   /** Ends the invitation and all its machines. Their rows stay. */
   'customer.withdraw': delegate.action(customerRef, customerView),
@@ -75,7 +80,10 @@ export const customerOperations = {
   'customer.readmit': delegate.action(customerRef.extend({ machine: shortName }), customerView),
 } as const;
 
-/** A column of the template, and its series. A null series declines an optional column. A `unit` is that of the series. */
+/**
+ * A column of the template, and the series (one sensor's readings) that fills it. A null `series` declines an optional column.
+ * `unit` is the unit of the series.
+ */
 export const matchedColumn = z.strictObject({
   title: z.string().max(300),
   series: z.string().max(300).nullable(),
@@ -91,7 +99,7 @@ export const suppliedMachineView = z.strictObject({
   feed: line(120),
   listingId: id32,
   source: line(80),
-  /** `restored`: nothing leaves until `supply.confirm`. */
+  /** `restored` means that the home was restored from a backup, and sends nothing until `supply.confirm` is called. */
   state: z.enum(['running', 'paused', 'ended', 'restored']),
   /** Whether the maker has added it to the fleet. */
   hasJoined: z.boolean(),
@@ -149,7 +157,7 @@ export const supplyProblems: Readonly<Partial<Record<SupplyView['state'], { read
   },
 };
 
-/** A command may give the beginning of the id, or the fleet's name. */
+/** Identifies an accepted invitation. A command may give a prefix of its id, or the fleet's name. */
 const supplyRef = z.strictObject({ supply: z.string().min(1).max(80) });
 const machineRef = supplyRef.extend({ machine: shortName });
 /** The default is all machines that have not ended. */
@@ -158,54 +166,57 @@ const machineChoice = machineRef.extend({
   source: shortName,
   /** Each column of the template, in any order. */
   columns: z.array(matchedColumn),
-  /** No reading before this time leaves. The default is now, and 0 means all past hours. */
+  /** Readings before this time are never sent. The default is now, and 0 includes all past readings. */
   fromMs: z.int().min(0).optional(),
 });
 export type MachineChoice = z.infer<typeof machineChoice>;
 
-/** `invitation` is the text of the file. `code` is needed unless the home knows this maker, or the file has its member's mandate. */
+/**
+ * `invitation` is the text of the file.
+ * The maker's `code` is required, unless the home already knows this maker, or is a delegate for which its member has signed the file.
+ */
 const acceptance = z.strictObject({ invitation: z.string().max(INVITATION_LENGTH_MAX), code: z.string().max(100).optional() });
 
-/** A profile of the app has two homes, and a window says which one it means. The program ignores this field. */
+/** A profile of the app has a main home and a delegate. The app uses this field to route the call, and the handler ignores it. */
 const home = z.strictObject({ inDelegate: z.boolean().optional() });
 
 export const supplyOperations = {
   /** Checks the file, and the code if one is given. It stores and sends nothing. */
   'supply.inspect': noWindow.query(acceptance, supplyView.extend({ needsCode: z.boolean() })),
   /**
-   * Stores an invitation, also before the membership is approved, and binds it as soon as possible. Repeating it is harmless.
-   * With `viaDelegate`, this home writes no letter, and waits for `supply.handOver`.
+   * Stores an invitation, even before the membership is approved, and answers it as soon as possible. Safe to repeat.
+   * With `viaDelegate`, this home sends the maker no message, and waits for `supply.handOver`.
    */
   'supply.accept': noWindow.action(acceptance.extend({ viaDelegate: z.boolean().optional() }), supplyView),
-  /** Signs for one of the member's delegates. Returns the request for that delegate's `supply.accept`. */
+  /** Authorises one of the member's delegates to use the invitation. Returns the request for that delegate's `supply.accept`. */
   'supply.handOver': noWindow.action(supplyRef.extend({ delegate: address }), acceptance),
-  /** Newest first. It asks no storage node. */
+  /** Lists the accepted invitations, newest first, without contacting the storage nodes. */
   'supply.list': vault.query(home, z.array(supplyView), {
     inDelegate: (request) => request.inDelegate === true,
     withoutDelegate: 'empty',
   }),
-  /** Reads the mailbox of one invitation or of all, and sends what has changed, as the background work does. */
+  /** Fetches the maker's messages for one invitation or for all, and sends this home's changes. The background work does the same. */
   'supply.refresh': delegate.action(supplyRef.partial(), z.array(supplyView)),
   /**
-   * Suggests series. An `earlier` one follows the customer's own choice for another machine.
-   * One by `name` follows from the maker's title, so the customer must look at it. Without a suggestion, a column is left out.
+   * Suggests a series for each column, and omits the columns without a suggestion. The origin `earlier` follows the customer's own choice
+   * for another machine. The origin `name` is a guess from the maker's column title, so the customer must check it.
    */
   'supply.suggest': delegate.query(
     machineChoice.omit({ columns: true, fromMs: true }).extend({ invitation: acceptance.shape.invitation.optional() }),
     z.array(matchedColumn.extend({ origin: z.enum(['earlier', 'name']) })),
     { windowRequest: (request) => request.omit({ invitation: true }) },
   ),
-  /** Tells what a machine would share, and changes nothing. With `invitation`, the file need not be accepted. */
+  /** A dry run that reports what a machine would share. With `invitation`, it works before the file is accepted. */
   'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), sharePlanView, {
     windowRequest: (request) => request.omit({ invitation: true }),
   }),
-  /** Makes the machine's feed and share, confirms the maker, and tells it. Repeating it is harmless. */
+  /** Starts sending a machine's readings: creates its feed, shares that with the maker, and notifies the maker. Safe to repeat. */
   'supply.add': delegate.action(machineChoice, supplyView, { funds: 'feed' }),
   'supply.pause': delegate.action(machinesRef, supplyView),
   'supply.resume': delegate.action(machinesRef.extend({ withPaused: z.boolean() }), supplyView),
   'supply.end': delegate.action(machinesRef, supplyView),
-  /** Decides on a machine's next new columns, or gives a declined one its series. */
+  /** Supplies or declines the next columns that the maker has added, or gives a declined column a series. */
   'supply.answer': delegate.action(machineRef.extend({ columns: z.array(matchedColumn).min(1) }), supplyView),
-  /** After a restore from a backup: all machines deliver to the same maker again. */
+  /** Confirms after a restore from a backup that all machines should deliver to the same maker again. */
   'supply.confirm': delegate.action(supplyRef, supplyView),
 } as const;

@@ -1,4 +1,8 @@
-/** A member's operations on listings: datasets and feeds with a price (docs/spec/listings.md). A price of 0 means free. */
+/**
+ * A listing offers a dataset, or a feed (a machine's readings, period by period), at a fixed price, where 0 means free
+ * (docs/spec/listings.md). This file declares the calls with which owners publish listings, and buyers search and order them.
+ * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { type LocalizedText, say } from '../base/sentence.ts';
@@ -37,7 +41,10 @@ export function refusalEffect(admits: Admitted): LocalizedText {
   return say`A refusal applies only to this pseudonym of the buyer. Any new pseudonym needs your approval. Your other buyers are not affected.`;
 }
 
-/** The owner's consent that the app's delegate sells a copy while the app is locked. The app's main process handles it. */
+/**
+ * The owner's consent that the app's background process (the delegate) keeps selling a copy of the dataset while the app is locked.
+ * The app's main process handles this field.
+ */
 export const keepsSelling = z.boolean().optional();
 
 /** A listing's id, or its link. */
@@ -50,7 +57,7 @@ export const cadenceView = z.strictObject({
   zone: line(100).nullable(),
   every: z.strictObject({ ms: z.int(), take: z.enum(takes) }).nullable(),
   firstMs: z.int(),
-  /** The columns whose rows have another value than `every` says. */
+  /** The columns that reduce an interval to one value by another rule than `every.take`. */
   takes: z.array(z.strictObject({ title: line(300), take: z.enum(takes) })),
   hours: workingHoursSchema.nullable(),
 });
@@ -71,7 +78,7 @@ export const columnCoverageView = z.strictObject({
   gapProof: proofState,
 });
 
-/** The choices from which a feed's conditions follow. `coverage` is in percent. */
+/** What a feed's owner has chosen to promise. The feed's conditions are derived from these values. `coverage` is in percent. */
 export const promiseView = z.strictObject({
   between: z.array(z.strictObject({ title: line(300), low: line(1024), high: line(1024) })),
   minRows: z.number(),
@@ -98,7 +105,7 @@ export const pricedView = z.strictObject({
   feed: cadenceView.nullable(),
   /** A feed sells only the periods that it has recorded within this time after their end. */
   recordWithinSeconds: z.int().nullable(),
-  /** The usual time between a feed's rows, by its owner's word. */
+  /** The usual time between a feed's rows, as the owner states it without proof. */
   sampleMs: z.number().nullable(),
   ended: z.boolean(),
 });
@@ -146,8 +153,8 @@ export const orderView = z.strictObject({
 export type OrderView = z.infer<typeof orderView>;
 
 /**
- * `periods` counts those that have ended, except unsold ones outside the working hours. A subscriber wanted the `ordered` ones.
- * A `delivered` one was paid by a buyer, and a `failed` one was judged to be wrong.
+ * Counts of a feed's periods. `periods` counts all that have ended, except unsold ones outside the working hours.
+ * Of these, `ordered` were wanted by a subscriber, `delivered` were paid for, and `failed` were judged to be wrong.
  */
 const deliveryCounts = z.strictObject({ periods: z.int(), ordered: z.int(), delivered: z.int(), failed: z.int() });
 
@@ -160,7 +167,7 @@ export const trackRecordView = deliveryCounts.extend({
 });
 export type TrackRecordView = z.infer<typeof trackRecordView>;
 
-/** One column of a preview: the least and greatest value of each run. */
+/** A small chart of one column: the least and the greatest value of each group of consecutive rows. */
 const thumbnailView = z.strictObject({ title: line(100), unit: line(100), ranges: z.array(z.tuple([z.number(), z.number()]).nullable()) });
 
 const depositsView = z.strictObject({ limit: wei, locked: wei });
@@ -188,7 +195,7 @@ export const listingOperations = {
   'listing.preview': vault.query(z.strictObject({ listing: listingName }), previewView.nullable()),
   /** The small chart for a list. The program remembers it for each version. */
   'listing.thumbnail': vault.query(listingRef.extend({ version: z.int().min(1) }), thumbnailView.nullable()),
-  /** Null for a dataset. */
+  /** Returns a feed's recent deliveries, or null if the listing is for a dataset. */
   'listing.trackRecord': vault.query(z.strictObject({ listing: listingName }), trackRecordView.nullable()),
   /**
    * Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need.
@@ -213,12 +220,17 @@ export const listingOperations = {
       price: wei,
       preview: previewLevel.optional(),
       admits: admitted,
-      /** For an unlisted listing. By default, a new version changes nothing. */
+      /**
+       * Whether buyers of a listing that is available only by link also need approval. If omitted, a new version keeps the current setting.
+       */
       needsApproval: z.boolean().optional(),
       checkOnDelivery: z.boolean(),
       /** The default is what `listing.suggest` returns. */
       conditions: requirementWordsView.optional(),
-      /** False sells a copy without the original file. By default, a new listing includes the file and a new version changes nothing. */
+      /**
+       * If false, a copy without the original file is sold.
+       * If omitted, a new listing includes the file, and a new version keeps the current setting.
+       */
       original: z.boolean().optional(),
       acceptUnsealed,
     }),
@@ -229,7 +241,7 @@ export const listingOperations = {
   /** The user's listings of datasets. Feeds have their own list. */
   'listing.mine': vault.query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView)),
   'listing.approve': vault.action(listingRef.extend({ buyer: address, approved: z.boolean() }), done),
-  /** The limit of all deposits that the program locks by itself. */
+  /** Returns how much the program may lock in deposits for automatic offers, and how much is locked now. */
   'listing.deposits': vault.query(nothing, depositsView),
   'listing.limitDeposits': vault.action(z.strictObject({ limit: wei }), depositsView),
 } as const;
@@ -246,7 +258,9 @@ export const acceptedListing = z.strictObject({
 });
 
 export const orderOperations = {
-  /** Asks for a listed dataset. Waits up to `waitSeconds` for the purchase to end. The program goes on with it afterwards. */
+  /**
+   * Orders a listed dataset, and waits up to `waitSeconds` for the purchase to end. After that, the purchase continues in the background.
+   */
   'order.place': vault.task(acceptedListing.extend({ waitSeconds: z.int().min(0) }), orderView),
   /** `withoutData` leaves out the orders whose data is in `received.list`. */
   'order.list': vault.query(searchRequest.extend({ listingId: id32.optional(), withoutData: z.boolean().optional() }), pageView(orderView)),

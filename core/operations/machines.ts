@@ -1,4 +1,8 @@
-/** A member's operations that connect to a broker or an OPC UA server, and show what it has (docs/spec/machines.md). */
+/**
+ * Declares the calls with which an owner sets up a source, that is, a connection to an MQTT broker or an OPC UA server
+ * (docs/spec/machines.md). They test the connection, browse the machine's values, and preview how its messages become readings.
+ * In the app, they run in a background process, the delegate (see operation.ts).
+ */
 
 import { z } from 'zod';
 import { listChoices } from '../base/list-choices.ts';
@@ -7,16 +11,16 @@ import { pageView, searchRequest } from './page.ts';
 import { done, errorView, fileToken, line, localId, localizedText, nothing, path, shortName } from './shapes.ts';
 
 export const fingerprint = z.string().regex(/^[0-9a-f]{64}$/);
-/** Names a place in a machine's tree: the id of an OPC UA node, or a topic or series of a broker. */
+/** Identifies an item in a machine's tree: an OPC UA node, or a broker's topic or series. */
 export const itemId = z.string().min(1).max(4200);
 
-/** How to log in at a machine, and whom to trust. The files are read once, and their content is sealed. */
+/** How to log in at a machine, and which server to trust. The files are read once, and their content is stored encrypted. */
 export const machineAccess = z.strictObject({
   user: z.string().min(1).max(256).optional(),
   password: z.string().max(1024).optional(),
-  /** The certificate that stands for the user, and its private key. */
+  /** The client certificate that identifies the user, and its private key. */
   identity: z.strictObject({ certificate: path, key: path }).optional(),
-  /** The certificates of the plant's own authority. */
+  /** The certificates of the plant's own certificate authority. */
   authority: path.optional(),
   /** The SHA-256 of the server's certificate, which the user has confirmed. */
   fingerprint: fingerprint.optional(),
@@ -39,7 +43,7 @@ export type MachineAccess = z.infer<typeof machineAccess>;
 
 const field = z.string().min(1).max(300);
 
-/** `Rule` in dataset/readings/machine-readings.ts describes the fields. */
+/** A rule for turning a machine's messages into readings. `Rule` in dataset/readings/machine-readings.ts describes the fields. */
 export const rule = z.strictObject({
   match: itemId,
   time: field.optional(),
@@ -54,7 +58,7 @@ const rules = z.array(rule).max(200);
 
 /** What a source takes from a machine. */
 export const machineChoice = z.strictObject({
-  /** The ids of the ticked values. A broker's source without any takes all that arrives under its topic. */
+  /** The ids of the values that the user has selected. If a broker's source has none, it takes everything that arrives under its topic. */
   picks: z.array(itemId).max(10_000).optional(),
   /** The field of a JSON message that holds its time, with dots between nested names. `arrival` is the time of arrival. */
   timeField: field.optional(),
@@ -81,7 +85,7 @@ export type CertificateView = z.infer<typeof certificateView>;
 const ownCertificateView = certificateView.extend({ pem: z.string().max(16_384) });
 
 export const connectionView = z.strictObject({
-  /** It lasts for ten minutes after its last use, also if the connection has failed. */
+  /** The id stays valid for ten minutes after its last use, even if the connection has failed. */
   connectionId: localId,
   kind: line(20),
   address: line(4096),
@@ -97,7 +101,7 @@ export type ConnectionView = z.infer<typeof connectionView>;
 
 export const liveValueView = z.strictObject({
   id: itemId,
-  /** Null if there is none now. `note` then says why. */
+  /** The current value. If there is none, it is null, and `note` says why. */
   value: line(300).nullable(),
   atMs: z.int().nullable(),
   /** For example, that the value is a retained message of unknown age, or that its quality is bad. */
@@ -110,7 +114,7 @@ export type LiveValueView = z.infer<typeof liveValueView>;
 export const machineItemView = liveValueView.extend({
   name: line(300),
   hasChildren: z.boolean(),
-  /** The series that the item becomes. Null if it cannot be ticked. */
+  /** The series (one sensor's readings) that the item would become. Null if the item cannot be selected. */
   series: z.strictObject({ name: line(300), kind: z.enum(['number', 'text']), unit: line(100).nullable() }).nullable(),
   /** The fields of the item's JSON message that could be its time. */
   timeFields: z.array(line(300)).max(20),
@@ -162,7 +166,7 @@ export const timeFieldChange = machineChoice.shape.timeField.nullable();
 
 export const connectionRef = z.strictObject({ connectionId: localId });
 
-/** A window names a source by a URL, and never by a path. */
+/** The app's window may name a source only by a network URL, and never by a local path. */
 export const sourceUrl = line(4096).regex(/^(?!file:)[a-z][a-z.]+:\/\//i);
 export const keyPairTokens = z.strictObject({ certificate: fileToken, key: fileToken });
 
@@ -190,13 +194,13 @@ export const machineOperations = {
             connectionRef,
           ]),
           access: machineAccess.omit({ password: true }).extend({ identity: keyPairTokens.optional(), authority: fileToken.optional() }),
-          /** The secret window first asks for the password of `access.user`. */
+          /** If set, the app first asks for the password of `access.user` in a separate window. */
           askPassword: z.boolean().optional(),
         }),
       windowResponse: (response) => response.nullable(),
     },
   ),
-  /** Lists the children of `parent`, or the top of the tree. With `search`, it lists the values below that have all its words. */
+  /** Lists the children of `parent`, or the top of the tree. With `search`, it lists all values below `parent` that match every word. */
   'source.browse': delegate.query(
     searchRequest.extend({ ...connectionRef.shape, parent: itemId.nullable() }),
     pageView(machineItemView).extend({ note: localizedText.nullable() }),
@@ -204,7 +208,7 @@ export const machineOperations = {
   'source.watch': delegate.query(connectionRef.extend({ ids: z.array(itemId).max(200) }), z.array(liveValueView)),
   /** Shows what these rules make of the recent messages of a topic, series or variable. It changes nothing. */
   'source.preview': delegate.query(connectionRef.extend({ id: itemId, rules }), previewView),
-  /** Without an id, it ends all connections. */
+  /** Closes one connection, or all connections if no id is given. */
   'source.disconnect': delegate.action(connectionRef.partial(), done),
   /** Returns this home's certificate for OPC UA servers. With `path`, it also saves it, in DER unless the name ends in `.pem`. */
   'source.certificate': delegate.action(z.strictObject({ path: path.optional() }), ownCertificateView.extend({ path: path.nullable() }), {

@@ -1,4 +1,8 @@
-/** A member's operations that put a confirmed name on its own pseudonyms and delegates (docs/spec/names.md). */
+/**
+ * Members appear under pseudonyms, and can ask the network's authorities to confirm their company's name publicly (docs/spec/names.md).
+ * This file declares the calls with which a member requests such a name for its pseudonyms and for its delegates (homes that trade
+ * unattended), and follows the decision. operation.ts explains the notation.
+ */
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../base/company-name.ts';
 import { nameStates } from '../sharing/enrolment.ts';
@@ -25,13 +29,13 @@ export const namingView = z.strictObject({
 export type NamingView = z.infer<typeof namingView>;
 
 const numbers = z.array(z.int().min(0)).max(100);
-/** The handlers check the name, to explain a refusal. */
+/** The schema accepts any name, because the handlers validate it, and can explain why they refuse it. */
 const request = z.strictObject({ name: z.string(), pseudonyms: numbers, delegates: numbers });
 
 export const namingOperations = {
   'naming.list': vault.query(nothing, z.array(namingView)),
   /** Says what a request would reveal. It sends and stores nothing. */
   'naming.plan': vault.query(request, z.array(namingView)),
-  /** Safe to repeat. The background work continues a pending name. */
+  /** Asks the authorities to confirm the name. Safe to repeat. A pending request continues in the background. */
   'naming.request': vault.task(request, z.array(namingView), { cancellable: false }),
 } as const;

@@ -1,4 +1,7 @@
-/** What a network can do now, and what its operators should mend (docs/spec/network-health.md). */
+/**
+ * The schema of the health report that a network's operator sees: whether trading is possible, how many more failures the network can
+ * withstand, and the problems (findings) that need fixing (docs/spec/network-health.md).
+ */
 import { z } from 'zod';
 import { line, localizedText } from './shapes.ts';
 
@@ -37,7 +40,10 @@ export const findingView = z.strictObject({
 });
 export type Finding = z.infer<typeof findingView>;
 
-/** Whether other computers reach a lone node. Only `recent` is evidence that they do. A `local` node serves only its own computer. */
+/**
+ * Whether other computers can reach the network's only node. Only the state `recent` shows that they can now.
+ * A `local` node serves only its own computer.
+ */
 export const outsideReachView = z.strictObject({ state: z.enum(['recent', 'earlier', 'never', 'local']), lastAtMs: z.int().nullable() });
 export type OutsideReach = z.infer<typeof outsideReachView>;
 
@@ -45,7 +51,7 @@ export const networkHealthView = z.strictObject({
   trading: z.enum(['possible', 'stopped', 'unknown']),
   /** How long the oldest transaction has waited for a block. Null if no validator reports it. */
   waitedSeconds: z.int().nullable(),
-  /** How many more can fail for certain, or -1 if too few work. Null if the network has no such part. */
+  /** How many more services of each kind can safely fail, or -1 if too few work already. Null if the network has no such services. */
   spare: z.strictObject({ validators: z.int().nullable(), authorities: z.int(), storage: z.int() }),
   /** Whether trading continues if any one more company fails. Null in a network with fewer than two nodes. */
   toleratesCompanyFailure: z.boolean().nullable(),

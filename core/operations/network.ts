@@ -1,4 +1,8 @@
-/** A member's operations on the network's status and on the ceremony. */
+/**
+ * Declares the calls with which a member sees the network's status, checks how far the chain's answers are verified, and takes part in a
+ * ceremony, in which members together make the keys for the zero-knowledge proofs.
+ * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { connectionView } from './connection.ts';
@@ -22,7 +26,7 @@ export const trustView = z.strictObject({
   contributors: z.array(contributorView),
 });
 export type TrustView = z.infer<typeof trustView>;
-/** Whether the answers from the index of the chain are up to date, and why not. */
+/** Whether the local index of the chain, from which lists are answered, is up to date, and if not, why. */
 export const freshnessView = z.strictObject({
   /**
    * `reading`: the program is still reading the chain's history. `busy`: the node is overloaded or slow.
@@ -56,7 +60,7 @@ export const verificationView = z.strictObject({
   conflict: z.array(z.strictObject({ url: line(300), height: z.int(), hash: id32, block: z.string(), votes: z.string() })),
 });
 export type VerificationView = z.infer<typeof verificationView>;
-/** The app's delegate has a home, and so an anchor, of its own. */
+/** Selects one of a profile's two homes in the app. The background home (the delegate) verifies the chain separately from the main one. */
 export const whichHome = z.strictObject({ ofDelegate: z.boolean().optional() });
 export const inChosenHome = { inDelegate: ({ ofDelegate }: Record<string, unknown>) => ofDelegate === true };
 export const networkStatusView = z.strictObject({
@@ -72,7 +76,9 @@ export const networkStatusView = z.strictObject({
   clockAheadSeconds: z.int().nullable(),
   /** Whether the chain can make new blocks, or null if that is unknown. It can if enough groups of validators are able to vote. */
   makesBlocks: z.boolean().nullable(),
-  /** Whether the newest market names the released witness programs. Otherwise this member makes no proofs for it. */
+  /**
+   * Whether the newest market uses the witness calculators of an official release. Otherwise this member makes no proofs for that market.
+   */
   hasKnownCircuits: z.boolean(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
@@ -105,7 +111,7 @@ const keysView = z.union([
   z.strictObject({ kind: z.literal('development') }),
   z.strictObject({ kind: z.literal('ceremony'), contributors: z.array(contributorView) }),
 ]);
-/** `addresses` are the hosts and ports of the chain. */
+/** The network file that the home now uses. `addresses` are the hosts and ports of the chain. */
 export const usedFileView = z.strictObject({ name: line(80), serial: z.int(), addresses: z.array(line(300)) });
 
 export const networkOperations = {
@@ -113,9 +119,9 @@ export const networkOperations = {
   'network.status': vault.query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView),
   /** Unlike `network.status`, this query waits at most a few seconds for a silent host. */
   'network.connection': noWindow.query(nothing, connectionView),
-  /** This query asks neither the chain nor a service. */
+  /** Returns whether the local index is up to date, without contacting the chain or any service. */
   'network.freshness': vault.query(nothing, freshnessView),
-  /** This query asks neither the chain nor a service. */
+  /** Returns how the chain's answers are verified, without contacting the chain or any service. */
   'network.verification': vault.query(whichHome, verificationView, inChosenHome),
   /** Forgets the verified blocks. With `dropCheckpoint`, the home also ignores the present checkpoint. */
   'network.resetAnchor': vault.action(whichHome.extend({ dropCheckpoint: z.boolean() }), done, inChosenHome),

@@ -1,12 +1,17 @@
-/** What a company sees of its node and of the other companies. Each company reports its own figures, and nothing verifies them. */
+/**
+ * The schema of the status that an operator sees for its own node (the company's authority, validators and storage nodes), and for the
+ * nodes of the other companies. Each company reports its own figures, and nothing verifies them.
+ */
 import { z } from 'zod';
 import { networkHealthView } from './network-health.ts';
 import { id32, line, localizedText } from './shapes.ts';
 
-/** A service that answers but cannot work is not running. */
+/** How many services of one kind are running. A service that answers but cannot work does not count as running. */
 const runningCount = z.strictObject({ running: z.int(), all: z.int() });
 
-/** A figure is null if the company's service does not answer, or if the network file lists no node for the company. */
+/**
+ * One company's status. A figure is null if the company's service does not answer, or if the network file lists no node for the company.
+ */
 const companyStatus = z.strictObject({
   name: line(80),
   url: line(300),
@@ -29,7 +34,7 @@ export function shownState({ state, isConfirmed }: Pick<CompanyStatus, 'state' |
   return state === 'working' && !isConfirmed ? 'unknown' : state;
 }
 
-/** An unfinished founding or plan. `error` says why it does not advance at the moment. */
+/** An unfinished founding of the network, or an unfinished change of its nodes. `error` says why it does not advance at the moment. */
 const changeStatus = z.strictObject({
   id: id32,
   code: line(80),
@@ -40,7 +45,7 @@ const changeStatus = z.strictObject({
 export type ChangeStatus = z.infer<typeof changeStatus>;
 
 const diskForecast = z.strictObject({
-  /** Some network file systems report more than the largest safe integer. */
+  /** Not `z.int()`, because some network file systems report more than the largest safe integer. */
   freeBytes: z.number(),
   /** Null while the node has too little history. */
   growthBytesPerDay: z.int().nullable(),
@@ -53,7 +58,7 @@ type DiskOutlook = 'soon' | 'low' | 'unknown' | 'steady' | 'later' | 'distant';
 
 export function diskOutlook({ freeBytes, growthBytesPerDay, daysUntilFull }: DiskForecast): DiskOutlook {
   if (daysUntilFull !== null && daysUntilFull < 30) return 'soon';
-  // The use of a full disk does not grow either.
+  // Check the free space before the growth, because a full disk shows no growth, and would count as steady.
   if (freeBytes < 2e9) return 'low';
   if (growthBytesPerDay === null) return 'unknown';
   if (daysUntilFull === null) return 'steady';
@@ -79,7 +84,7 @@ export const nodeStatusView = z.strictObject({
   disk: diskForecast,
   companies: z.array(companyStatus),
   changes: z.array(changeStatus),
-  /** What a network of this size does not withstand. */
+  /** Warnings about the failures that a network of this size cannot withstand. */
   limits: z.array(localizedText),
   switchOff: z.strictObject({ answer: z.enum(['no', 'for-now', 'for-good']), reasons: z.array(localizedText) }),
 });

@@ -1,4 +1,7 @@
-/** Classifies a trade by its view. The lists of the member's program and the screens use the same rules. */
+/**
+ * Classifies trades for lists: whether a trade has ended, needs the user's action, or has money locked.
+ * The filters of `offer.list` and the app's screens both use these functions, so they always agree. The side `consumer` is the buyer.
+ */
 
 import { offerOutcomes } from '../sharing/chain-reader.ts';
 import { marketOutcomes } from '../sharing/trade/market.ts';
@@ -12,7 +15,7 @@ export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> 
   return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }
 
-/** The chain lists an expired offer as open until somebody settles it. A buyer has no money in such an offer. */
+/** Whether an offer has expired unbought. The chain lists it as open until somebody settles it, but the buyer has no money locked in it. */
 const hasLapsed = ({ sale }: OfferView) => sale?.state === 'open' && sale.hasTimedOut;
 
 /** Returns true if the user must act before the trade can end, or can collect money that is due. */

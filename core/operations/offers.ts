@@ -1,4 +1,8 @@
-/** An owner's operations on offers, and the view of a trade that both sides share. */
+/**
+ * Declares the calls with which an owner makes offers, and with which both sides list and end their trades. `offerView` is the description
+ * of a trade that the app and the command line show. In these schemas, `consumer` is the buyer, `words` holds a request's conditions, and a
+ * profile is one member's keys and data. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
@@ -53,7 +57,7 @@ export const offerView = z.strictObject({
   waitsFor: partyName,
   /** Set while the program makes the offer or completes the purchase, so the user has nothing to do. */
   isInProgress: z.literal(true).exactOptional(),
-  /** Set while the user's offer, purchase or confirmation waits for the network. It is then sent without the user. */
+  /** Set while the user's offer, purchase or confirmation waits for the network. It is then sent automatically. */
   isQueued: z.literal(true).exactOptional(),
   /** The time by which the party in `waitsFor` must act, or null if there is no deadline. */
   dueAt: seconds.nullable(),
@@ -62,11 +66,14 @@ export const offerView = z.strictObject({
   price: wei,
   deposit: wei,
   words: requirementWordsView.nullable(),
-  /** As in the terms of the request. Missing if the request is unknown. */
+  /** Whether the buyer checks the readings on delivery, instead of demanding a proof of each. Missing if the request is unknown. */
   checkOnDelivery: z.boolean().exactOptional(),
-  /** Set for the trade of a sealed share, which no judge checks. A list of `records` leaves it out for ended purchases. */
+  /**
+   * Set if the data is sealed (end-to-end encrypted), so that no judge can check it.
+   * `offer.list` with `records` omits this field for ended purchases.
+   */
   sealed: z.literal(true).exactOptional(),
-  /** Null in `offer.list`, and in version 1. */
+  /** The offered columns. Null in `offer.list`, and for trades of version 1. */
   answer: offeredColumns,
   outcome: line(40).nullable(),
   /** The steps that the chain would accept from this profile now. */
@@ -84,7 +91,7 @@ export const offerView = z.strictObject({
       hasTimedOut: z.boolean(),
       /** Set if the offer is `unsold` because its owner took it back. */
       isTakenBack: z.literal(true).exactOptional(),
-      /** Whether the market dates from before the PKG was split. Such a market has another judge. */
+      /** Whether the market dates from before the key service (PKG) was split among several companies. Such a market has another judge. */
       isEarlierMarket: z.boolean(),
     })
     .exactOptional(),
@@ -103,7 +110,7 @@ export const statedView = z.strictObject({
   columns: offeredColumns,
   terms: termsOfUseView,
   extent: extentShape.nullable(),
-  /** Set if extent, rounding and outliers are inside the seal. */
+  /** Set if the offer is sealed. Its size, rounding and outliers are then known only after decryption. */
   sealed: z.literal(true).exactOptional(),
   notes: z
     .strictObject({
@@ -138,7 +145,7 @@ export type TradeTrustView = z.infer<typeof tradeTrustView>;
 /** A month such as `2026-03` or a year, in this machine's time zone. */
 export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 
-/** The position of a column. A position that the dataset does not have fails the check. */
+/** The position of a column. The handler checks that the dataset has this position. */
 const place = z.int().min(0);
 
 export const offerOperations = {
@@ -158,7 +165,10 @@ export const offerOperations = {
     offeredData.extend({ columns: z.array(place.nullable()).nullable() }),
     dryRunView.extend({ words: requirementWordsView }),
   ),
-  /** With `part`, makes and records the part if needed. `acceptOverlap` confirms that no exclusive trade has the same readings. */
+  /**
+   * Makes an offer. With `part`, only chosen columns and rows are offered, and that part is first created and recorded if needed.
+   * `acceptOverlap` confirms that no exclusive trade has the same readings.
+   */
   'offer.make': vault.task(
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
@@ -184,7 +194,10 @@ export const offerOperations = {
     }),
     pageView(offerView).extend({ wei }),
   ),
-  /** Lists the paid trades, newest first. Without `limit` this is a statement, which has `asOfMs` if the chain is unreachable. */
+  /**
+   * Lists the paid trades, newest first. Without `limit`, the result is a complete statement.
+   * If the chain is unreachable, such a statement says in `asOfMs` how old its data is.
+   */
   'offer.payments': vault.query(
     pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }),
     pageView(paymentView).extend({ wei, asOfMs: z.int().exactOptional() }),

@@ -1,8 +1,14 @@
-/** Says which reads use the stored index while the chain is unreachable, and how they say so (docs/spec/chain-index.md#offline). */
+/**
+ * A member's program keeps a local index of the chain. While the chain is unreachable, some queries answer from that index instead of
+ * failing. This file lists them, and has the warning for files that are saved from such data (docs/spec/chain-index.md#offline).
+ */
 import { type Sentence, say } from '../base/sentence.ts';
 import type { OperationName } from './table.ts';
 
-/** These queries show the member's data and trades, so they answer a command offline too. The command then warns of their age. */
+/**
+ * The queries that the command line can use offline, because they show the member's own data and trades.
+ * The command then warns how old the result is.
+ */
 export const offlineQueries: readonly OperationName[] = [
   'activity.offer',
   'customer.list',

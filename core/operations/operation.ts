@@ -1,6 +1,8 @@
 /**
- * Declares an operation: a query, which only reads, or an action, which changes something.
- * Commands may call every operation. An entry's first word says whether windows may too, and which process of the app then runs it.
+ * The helpers that declare operations. An operation is a call that the app or the command line can make, with a schema for its request and
+ * one for its response. It is a query, which only reads, or an action, which changes something.
+ * A declaration looks like `vault.query(request, response)`. The command line may call every operation. The prefix (`vault`, `delegate`,
+ * `operator` or `noWindow`) says whether the app's windows may call it too, and which of the app's processes then runs it.
  */
 import type { z } from 'zod';
 
@@ -17,11 +19,11 @@ export interface WindowRules {
   readonly cancellable?: boolean;
   /** The app shows a save dialog that suggests this name, and adds the chosen `path` to the request. */
   readonly saveAs?: string;
-  /** For the action `set`, the app asks for a webhook's URL in the secret window, and adds it to the request. */
+  /** For the action `set`, the app asks for the webhook's URL in its separate window for secrets, and adds it to the request. */
   readonly asksWebhookUrl?: boolean;
-  /** If the profile has no delegate, the call creates one or returns an empty list. By default it fails. */
+  /** What happens if the profile has no {@link delegate} yet: the call creates one, or returns an empty list. By default it fails. */
   readonly withoutDelegate?: 'create' | 'empty';
-  /** Whether this call of a vault's operation goes to the delegate instead. */
+  /** For an operation of the {@link vault}: returns whether this particular request goes to the delegate instead. */
   readonly inDelegate?: (request: Record<string, unknown>) => boolean;
   /** The call changes how many coins the delegate needs for a feed or a subscription. */
   readonly funds?: 'feed' | 'subscription';
@@ -62,11 +64,14 @@ export function operationsIn<Process extends AppProcess | null>(runsIn: Process,
   return { query: declare('query'), action: declare('action'), task: declare('action', { cancellable: true }) };
 }
 
-/** Holds the keys of the active profile. */
+/** Declares operations for the vault, the app's process that holds the keys of the active profile. */
 export const vault = operationsIn('vault');
-/** Runs that profile's sources, feeds and subscriptions. It has keys of its own and one pseudonym, so a window chooses none. */
+/**
+ * Declares operations for the delegate, the process that runs the profile's machine connections, feeds and subscriptions.
+ * It has its own keys and only one pseudonym, so a window never chooses a pseudonym.
+ */
 export const delegate = operationsIn('delegate');
-/** Manages a local network, which a window names with `networkId`. */
+/** Declares operations for the process that manages a network on this computer. A window names the network with `networkId`. */
 export const operator = operationsIn('operator');
-/** Only commands and the app's main process may call these. */
+/** Declares operations that only the command line and the app's main process may call. */
 export const noWindow = operationsIn(null);

@@ -1,4 +1,7 @@
-/** What an operator sees of a network's members, validators, blocks, storage nodes and authorities. */
+/**
+ * The response schemas of the operator's calls in operator.ts. They describe what the app and the command line show about a network: its
+ * members, its validators and their blocks, its storage nodes (proxies), and its authorities, which together form the key service (PKG).
+ */
 
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../base/company-name.ts';
@@ -111,20 +114,26 @@ export type ValidatorsView = z.infer<typeof validatorsView>;
 /** The content of `validator.json`. The operator needs this file in order to add the validator. */
 export const listedValidatorView = z.strictObject({ key: id32, transportKey: id32, host: line(255), port: z.int().min(1).max(65_535) });
 export type ListedValidatorView = z.infer<typeof listedValidatorView>;
-/** The chain's list of validators, whose groups count from 1. `clockWarning` says that this clock disagrees with the newest block. */
+/**
+ * The chain's current list of validators, with groups numbered from 1.
+ * `clockWarning` is set if this computer's clock disagrees with the newest block.
+ */
 export const epochView = z.strictObject({
   epoch: z.int(),
   sinceBlock: z.int(),
   validators: z.array(listedValidatorView.omit({ transportKey: true }).extend({ group: z.int(), state: memberView.shape.state })),
   clockWarning: z.string().nullable(),
 });
-/** Whether the network file's checkpoint protects the members, and what the operator must do otherwise. */
+/**
+ * The state of the checkpoint, the block in the network file from which members verify the chain.
+ * If it is missing or outdated, `steps` says what the operator must do.
+ */
 export const checkpointView = z.strictObject({
   /** `outdated`: the validators have changed since the checkpoint. */
   state: z.enum(['missing', 'outdated', 'current']),
   checkpoint: z.strictObject({ height: z.int(), hash: id32 }).nullable(),
   summary: localizedText,
-  /** In order. `isDone` is null for a step that the program cannot check. */
+  /** The steps, in order. `isDone` is null for a step that the program cannot check. */
   steps: z.array(z.strictObject({ text: localizedText, isDone: z.boolean().nullable() })),
   mayPublish: z.boolean(),
 });
@@ -260,7 +269,10 @@ export const changedAuthoritiesView = z.strictObject({
   /** After a split, the known backups that hold the whole master secret. */
   backups: z.array(z.strictObject({ path: z.string(), savedAtMs: z.int() })).optional(),
 });
-/** `step` is the part of the check that fails: the header, the file, the table or the root. */
+/**
+ * The result of a judge's check of a sale.
+ * `step` is the part that failed (1 = header, 2 = file, 3 = table, 4 = root), or null if all passed.
+ */
 export const judgementView = z.strictObject({ step: z.literal([1, 2, 3, 4]).nullable(), reason: z.string().nullable() });
 export const comparisonView = z.strictObject({
   isSameFile: z.boolean(),

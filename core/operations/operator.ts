@@ -1,6 +1,7 @@
 /**
- * The table of an operator's operations, which the app and the command line call. core/services/operator/program.ts handles them.
- * An action that still needs the approval of other companies fails with `AUTHORITIES_WAITING`. Its proposal stays open.
+ * Declares all calls with which the app and the command line manage a network: its members, coins, validators, storage nodes and
+ * authorities. operation.ts explains the notation, and core/services/operator/program.ts has the handlers. If several companies run the
+ * network, an action that still needs their approval fails with `AUTHORITIES_WAITING`, and its proposal stays open.
  */
 
 import { z } from 'zod';
@@ -75,9 +76,12 @@ export const operatorOperations = {
   ...chainReaderOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
-  /** For a pseudonym whose application a restore has lost. */
+  /** Revokes a single pseudonym. This is needed if the member's application was lost in a restore from a backup. */
   'ownNetwork.revokePseudonym': operator.action(z.strictObject({ address }), done),
-  /** The request repeats the name, because the member may have replaced it during the operator's check. */
+  /**
+   * Confirms or refuses a member's public name.
+   * The request repeats the name, because the member may have asked for another one during the operator's check.
+   */
   'ownNetwork.decideName': operator.action(
     applicationRef.extend({ name: z.string(), outcome: z.enum(['confirm', 'refuse']), reason: z.string().max(500) }),
     views.decidedNameView,
@@ -86,7 +90,10 @@ export const operatorOperations = {
     applicationRef.extend({ role: roleName, outcome: z.enum(['approve', 'refuse']), reason: z.string().max(500) }),
     views.decidedRoleView,
   ),
-  /** Returns the amount that applies. `needsRepeat` means that a sole operator's coins wait for the member's enrolment. */
+  /**
+   * Grants a new member its starting coins, and returns the amount that applies.
+   * `needsRepeat` means that a sole operator can send the coins only after the member has enrolled.
+   */
   'ownNetwork.grantStartingCoins': noWindow.task(
     applicationRef.extend({ amount: wei }),
     z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
@@ -96,7 +103,10 @@ export const operatorOperations = {
     z.strictObject({ applicationIds: z.array(applicationIdText).min(1) }),
     applicationRef.extend({ isSent: z.boolean() }),
   ),
-  /** `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent. */
+  /**
+   * Sends coins to an address. `isResumed` means that the same payment was interrupted earlier.
+   * It is finished now, and no second one was sent.
+   */
   'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei, reason }), z.strictObject({ isResumed: z.boolean() }), {
     cancellable: false,
   }),
@@ -127,7 +137,10 @@ export const operatorOperations = {
   'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), changedValidators, { cancellable: false }),
   'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView),
   'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
-  /** Locks out members with 0.1.0. `unswitched` are the running services that still present an old certificate. */
+  /**
+   * Replaces the network's TLS certificates, which locks out members with version 0.1.0.
+   * `unswitched` lists the running services that still present an old certificate.
+   */
   'ownNetwork.renewCertificates': operator.action(
     nothing,
     z.strictObject({ code: line(80), isResumed: z.boolean(), unswitched: z.array(line(300)) }),
@@ -165,7 +178,10 @@ export const operatorOperations = {
   ),
 
   'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable()),
-  /** The file holds the result of an earlier phase 1 (powers of tau). Without it, the members contribute to both phases. */
+  /**
+   * Begins a ceremony, in which members make new proving keys. The optional file holds a finished phase 1 (Powers of Tau).
+   * Without it, the members contribute to both phases.
+   */
   'ownNetwork.beginCeremony': operator.task(
     z.strictObject({ path: path.optional(), isRehearsal: z.boolean().optional() }),
     ceremonyView.omit({ host: true, busyUntilMs: true }),
@@ -174,7 +190,10 @@ export const operatorOperations = {
   'ownNetwork.finishCeremony': operator.task(nothing, z.strictObject({ outcome: z.enum(['phase-2', 'rehearsed', 'finished']) })),
   'ownNetwork.cancelCeremony': operator.action(nothing, done),
   'ownNetwork.plannedCeremony': operator.query(nothing, planProgressSchema.nullable()),
-  /** Proposes a ceremony among the nodes, with a public file or without. Unless `again` is set, returns null if they have held one. */
+  /**
+   * Proposes a ceremony among the companies' nodes, optionally with a public file for phase 1.
+   * Returns null if they have already held one, unless `again` is set.
+   */
   'ownNetwork.proposeCeremony': operator.task(
     z.strictObject({ path: path.optional(), again: z.boolean() }),
     planProgressSchema.nullable(),

@@ -1,4 +1,8 @@
-/** The views of a part before it is made, and of what an offer would give to the buyer. */
+/**
+ * A part is a dataset that holds chosen columns and a time range of another one, so that an owner need not sell more than a buyer asks for.
+ * The selection is called a cut. This file declares the calls that make a part, and that show in advance what a part or an offer would
+ * contain. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { cutChoice } from '../dataset/table/cut-choice.ts';
@@ -7,8 +11,8 @@ import { vault } from './operation.ts';
 import { datasetRef, id32, line, localizedText } from './shapes.ts';
 
 /**
- * The part that an offer holds. An empty choice means only what was asked.
- * `columns` adds columns, a period narrows that of the request, and `original` adds the imported file.
+ * Chooses the part to offer. An empty choice includes only what the request asks for.
+ * `columns` adds columns, a time range narrows the request's range, and `original` adds the imported file.
  */
 export const partChoice = cutChoice.extend({ original: z.boolean().optional() });
 export type PartChoice = z.infer<typeof partChoice>;
@@ -19,17 +23,20 @@ export const contentsView = z.strictObject({
   rows: z.int(),
   period: z.strictObject({ firstMs: z.number(), lastMs: z.number() }).nullable(),
   firstRows: z.array(z.array(line(200))),
-  /** What is rounded, and what is left out although it was not excluded. */
+  /** Notes on what is rounded, and on data that is omitted although the user did not exclude it. */
   notes: z.array(localizedText),
 });
 export type ContentsView = z.infer<typeof contentsView>;
 
-/** Names the data for an offer. `columns` has a position of the dataset for each requested column. Null matches them by title. */
+/**
+ * Selects the data for an offer. For each requested column, `columns` has the position of the matching column in the dataset.
+ * If it is null, the columns are matched by title.
+ */
 export const offeredData = z.strictObject({
   requestId: id32,
   datasetId: id32,
   columns: z.array(z.int().min(0)).nullable(),
-  /** Without it, the whole dataset is offered, with its original file. */
+  /** If omitted, the whole dataset is offered, with its original file. */
   part: partChoice.optional(),
 });
 
@@ -46,7 +53,10 @@ export const offerContentsView = contentsView.extend({
   /** The file that the dataset holds, and what that file holds beyond the offered table. */
   original: z.strictObject({ name: line(255), bytes: z.int(), isIncluded: z.boolean(), beyond: z.array(localizedText) }).nullable(),
   becomesPublic: z.array(localizedText),
-  /** Why an exclusive trade stands in the way (core/sharing/trade/exclusivity.ts). `unknown` needs the owner's confirmation. */
+  /**
+   * Why the offer conflicts with an exclusive trade (core/sharing/trade/exclusivity.ts).
+   * For `unknown`, the owner must confirm that there is no conflict.
+   */
   conflict: z.enum(['reserved', 'sold', 'offered', 'listed', 'unknown']).nullable(),
 });
 export type OfferContentsView = z.infer<typeof offerContentsView>;

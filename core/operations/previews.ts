@@ -1,4 +1,8 @@
-/** The operations on previews, and the form in which people read a preview. */
+/**
+ * A preview is a coarse chart, and perhaps some sample rows, that a buyer sees before paying.
+ * This file declares the calls that fetch an offer's preview, and that show an owner what a preview would reveal.
+ * The judges mentioned here are the services that check a sale if the buyer does not confirm it. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { KINDS } from '../dataset/table/constants.ts';
@@ -23,7 +27,10 @@ export const previewView = z.strictObject({
       kind: z.literal(KINDS),
       unit: line(100),
       step: figure,
-      /** Null for a column that is not a number, or that the preview has no room for. */
+      /**
+       * The chart's points, each of which summarises consecutive rows.
+       * Null for a column that is not a number, or that the preview has no room for.
+       */
       runs: z.array(z.strictObject({ time: figure, count: z.int(), least: figure, mean: figure, greatest: figure })).nullable(),
     }),
   ),
@@ -43,15 +50,16 @@ export const previewOperations = {
     offerRef.extend({ described: id32.exactOptional() }),
     z.strictObject({
       preview: previewView,
-      /** Null for the owner. */
+      /** The hash of the offer's description. Null if the caller is the owner. */
       described: id32.nullable(),
       isChecked: z.boolean(),
       judges: z.strictObject({ outdated: z.array(z.string()), silent: z.array(z.string()) }),
     }),
   ),
   /**
-   * Returns the preview that a part would have. `together` adds what sent previews show of the same readings.
-   * It lacks `leftOut` of them, whose datasets are deleted or old.
+   * Returns the preview that a selection (`cut`) of a dataset would have.
+   * `together` shows what it reveals in combination with the previews of the same readings that were sent earlier.
+   * `leftOut` counts earlier previews that are not included, because their datasets are deleted or old.
    */
   'offer.planPreview': vault.query(
     datasetRef.extend({ cut: cutChoice, level: previewLevel }),
@@ -66,6 +74,6 @@ export const previewOperations = {
         .nullable(),
     }),
   ),
-  /** Lists the storage nodes and the judges that lack a rule of this program. */
+  /** Lists the storage nodes and the judges that need an update, because they lack a feature that this program uses. */
   'offer.updatesNeeded': vault.query(nothing, z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) })),
 } as const;

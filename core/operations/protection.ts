@@ -1,4 +1,7 @@
-/** The operations that show an owner or a buyer how one trade was protected, and that repeat its checks. */
+/**
+ * Declares the calls behind the page that shows an owner or a buyer how one trade was protected: its steps from the request to the payment,
+ * and who could see what. Further calls verify the trade's proof, data and blocks again. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { operationsIn, vault } from './operation.ts';
@@ -50,13 +53,16 @@ export const checkResult = z.strictObject({
 });
 export type CheckResult = z.infer<typeof checkResult>;
 
-/** In the app, the delegate has the records of feeds and subscriptions. */
+/**
+ * Declares operations that run in whichever home has the trade.
+ * In the app, trades of feeds and subscriptions are in the background home (the delegate), which `inDelegate` selects.
+ */
 export const holder = operationsIn('vault', { inDelegate: ({ inDelegate }) => inDelegate === true });
 export const tradeRef = offerRef.extend({ side: roleName.exactOptional(), inDelegate: z.boolean().exactOptional() });
 export type TradeRef = z.infer<typeof tradeRef>;
 
 export const protectionOperations = {
-  /** Works offline, also for a command. */
+  /** Describes how the trade was protected. Works offline, in the app and on the command line. */
   'protection.get': holder.query(tradeRef, protectionView),
   /** Verifies the offer's proof and the data again. `checks` has the values with which the data was compared. */
   'protection.check': holder.task(tradeRef, checksView.extend({ results: z.array(checkResult) })),

@@ -1,4 +1,7 @@
-/** A buyer's operations on offers and on received data. */
+/**
+ * Declares the calls with which a buyer accepts and confirms offers, and lists, checks and exports the received data.
+ * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { exportFormats } from '../dataset/table/exported.ts';
@@ -62,13 +65,13 @@ export const noteWordsView = z.strictObject({ language: languageName, conditions
 
 export const notePathOf = (file: string): string => `${file}.about.txt`;
 
-/** `keepsExisting` refuses to replace a file. */
+/** The request to save received data. With `keepsExisting`, the call fails instead of replacing a file. */
 const saving = offerRef.extend({ path, note: noteWordsView.exactOptional(), keepsExisting: z.boolean().exactOptional() });
 /** In the app, `path` is null if the user cancels the save dialog. */
 const saved = z.strictObject({ path: path.nullable(), bytes: z.int().exactOptional() });
 const exported = saved.extend({ notes: z.array(localizedText).exactOptional(), description: z.string().nullable().exactOptional() });
 
-/** Why the table of all purchases lacks one of them. */
+/** The reasons why `requirement.export` can omit a purchase from its table. */
 export const leftOutReasons = ['refunded', 'disputed', 'not-received', 'deleted', 'columns-unknown'] as const;
 
 export const purchaseOperations = {
@@ -109,7 +112,7 @@ export const purchaseOperations = {
   ),
   /**
    * Writes all purchases of a request as one table, in the request's names and units.
-   * The table's column `purchase` counts through `purchases`, from 1.
+   * The table's column `purchase` gives each row's position in `purchases`, starting at 1.
    */
   'requirement.export': vault.task(
     saving.omit({ offerId: true }).extend({ requestId: id32, format: z.enum(exportFormats) }),

@@ -1,4 +1,8 @@
-/** A member's operations on the queue: the work that the user has decided on, and that waits for the network (docs/spec/queue.md). */
+/**
+ * If the network is unreachable, the user's uploads, offers, purchases and similar actions wait in a queue, and are sent later
+ * (docs/spec/queue.md). This file declares the calls that list, add and cancel its entries.
+ * A "share" gives data to one invited partner, and a "listing" offers it at a fixed price. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { keepsSelling, listingOperations, pricedView } from './listings.ts';
@@ -7,15 +11,15 @@ import { done, errorView, line, nothing, shortName } from './shapes.ts';
 import { shareOperations, sharePlanView } from './shares.ts';
 
 export const queueEntryView = z.strictObject({
-  /** The entry's own id. For a job, it is also the id of the job's task. */
+  /** The entry's id. For a background job, it is also the id of the task that shows the job's progress. */
   id: line(40),
   kind: z.enum(['upload', 'request', 'offer', 'purchase', 'confirmation', 'share', 'listing']),
-  /** The id of the dataset, request or offer. For the share of a feed or source, it is that name. */
+  /** The id of the dataset, request or offer. If a feed or a source is being shared, this is its name. */
   subject: line(120),
   title: line(200),
   /** The owner's name for the partner of a share. */
   partner: line(80).nullable(),
-  /** Only a share stays in the queue once it is `sent`, until its invitation is saved. */
+  /** Sent entries leave the queue. The exception is a share, which stays as `sent` until the user has saved its invitation. */
   state: z.enum(['queued', 'sending', 'failed', 'sent']),
   cancellable: z.boolean(),
   sinceMs: z.int(),
@@ -26,7 +30,7 @@ export const queueEntryView = z.strictObject({
 });
 export type QueueEntryView = z.infer<typeof queueEntryView>;
 
-/** `plan` is what the owner saw when it agreed. */
+/** A share that waits to be made. `plan` is the summary to which the owner agreed. */
 const queuedShare = shareOperations['share.plan'].request.extend({ with: shortName, admits: z.boolean(), plan: sharePlanView });
 export type QueuedShare = z.infer<typeof queuedShare>;
 
@@ -44,7 +48,7 @@ export const saleDecision = z.discriminatedUnion('kind', [
 ]);
 export type SaleDecision = z.infer<typeof saleDecision>;
 
-/** `done` removes the entry. A share is `sent` first. */
+/** The result of an attempt to send. `done` removes the entry. A share becomes `sent` before it is `done`. */
 const saleOutcome = z.discriminatedUnion('state', [
   z.strictObject({ state: z.literal('done') }),
   z.strictObject({ state: z.literal('sent'), shareId: line(18) }),
@@ -55,15 +59,18 @@ export type SaleOutcome = z.infer<typeof saleOutcome>;
 const entryRef = z.strictObject({ id: z.string().max(40) });
 
 export const queueOperations = {
-  /** Oldest first. Works offline. */
+  /** Lists the entries, oldest first. Works offline. */
   'queue.list': vault.query(nothing, z.array(queueEntryView)),
-  /** Works offline. If it succeeds, the work was not signed, and is never sent. */
+  /** Cancels an entry. Works offline. If the call succeeds, the action has not been signed, and will never be sent. */
   'queue.cancel': vault.action(entryRef, queueEntryView),
-  /** Stores a share for later. Repeating the choice replaces its entry. */
+  /** Queues a share. Queuing the same share again replaces its entry. */
   'queue.share': vault.action(queuedShare, entryRef),
   /** Stores a listing for later. A dataset has at most one such entry. */
   'queue.listing': vault.action(queuedListing, entryRef),
-  /** Marks a share or listing as `sending`, and returns it. Null if it must not be sent. `isRepeated`: an attempt was interrupted. */
+  /**
+   * Marks a share or listing as `sending`, and returns it, or null if it must not be sent.
+   * `isRepeated` means that an earlier attempt was interrupted.
+   */
   'queue.take': noWindow.action(entryRef, z.strictObject({ decision: saleDecision, title: line(200), isRepeated: z.boolean() }).nullable()),
   /** Stores how the sending has ended. */
   'queue.settle': noWindow.action(entryRef.extend({ outcome: saleOutcome }), done),

@@ -1,4 +1,8 @@
-/** A member's operations after the network was restored from a backup (docs/spec/reconciliation.md). */
+/**
+ * If a network is restored from a backup, its chain loses the latest blocks.
+ * Each member's home then reconciles: it finds out which of its datasets, requests and trades were lost, and repeats what it can
+ * (docs/spec/reconciliation.md). This file declares the calls that show and control that process. operation.ts explains the notation.
+ */
 import { z } from 'zod';
 import { inChosenHome, whichHome } from './network.ts';
 import { noWindow, vault } from './operation.ts';
@@ -6,7 +10,7 @@ import { address, done, errorView, fileToken, id32, line, nothing, path, wei } f
 
 export const lostKinds = ['dataset', 'request', 'offer', 'purchase'] as const;
 
-/** Data that has arrived, and whose payment the network has lost. Only a feed's period has a start and an end. */
+/** Data that the buyer has received, but whose payment the network has lost. `startMs` and `endMs` are set only for a period of a feed. */
 export const unpaidView = z.strictObject({
   offerId: z.string(),
   datasetId: id32,
@@ -22,9 +26,12 @@ export type UnpaidView = z.infer<typeof unpaidView>;
 export const reconciliationView = z.strictObject({
   state: z.enum(['none', 'checking', 'needs-consent', 'repeating', 'done']),
   foundAtMs: z.number().nullable(),
-  /** Whether the user has put the notice away. */
+  /** Whether the user has dismissed the notice. */
   isDismissed: z.boolean(),
-  /** The file that needs the user's consent, and what it takes back. */
+  /**
+   * Set if the restored network uses an older network file, which the user must accept.
+   * The fields say what going back to that file changes.
+   */
   olderFile: z
     .strictObject({
       code: line(40),
@@ -35,9 +42,9 @@ export const reconciliationView = z.strictObject({
       hasDevelopmentKeys: z.boolean(),
     })
     .nullable(),
-  /** How many of the home's items the network had lost. `offer` counts only offers by hand. */
+  /** How many of the home's items the network has lost. `offer` counts only manual offers, and not automatic ones. */
   lost: z.record(z.enum(lostKinds), z.int()),
-  /** The offers by hand that the user must make again. */
+  /** The manual offers that the user must make again. */
   lostOffers: z.array(z.strictObject({ requestId: id32, datasetId: id32, name: z.string() })),
   unpaid: z.array(unpaidView),
   obstacle: errorView.nullable(),
@@ -50,11 +57,11 @@ export function needsAttention({ state, isDismissed }: ReconciliationView): bool
 
 export const reconciliationOperations = {
   'reconciliation.get': vault.query(whichHome, reconciliationView, inChosenHome),
-  /** Takes the next steps now. A running program does that by itself. */
+  /** Runs the next steps of the reconciliation now. A running program does that automatically. */
   'reconciliation.run': noWindow.task(nothing, done),
-  /** Goes back to the older file with this code. */
+  /** Accepts the older network file that has this code. */
   'reconciliation.accept': vault.action(whichHome.extend({ code: line(80) }), done, inChosenHome),
-  /** Goes back to a file that the operator has sent, and reconciles. */
+  /** Switches to an older network file that the operator has sent, and reconciles. */
   'reconciliation.useFile': vault.action(whichHome.extend({ path }), done, {
     ...inChosenHome,
     windowRequest: () => whichHome.extend({ file: fileToken }),

@@ -1,4 +1,8 @@
-/** A member's operations on requests: its own, and those of other members. */
+/**
+ * Declares the calls with which a buyer publishes and closes requests for data, and an owner finds the requests that its datasets can meet.
+ * The code calls a request a "requirement", and its field `words` holds the conditions.
+ * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ */
 
 import { z } from 'zod';
 import { unitForPeople } from '../dataset/units/for-people.ts';
@@ -11,10 +15,10 @@ import { address, done, errorView, final, id32, line, localizedText, requirement
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
 export const requirementWordsView = requirementWords(line);
 export type RequirementWordsView = z.infer<typeof requirementWordsView>;
-/** The same as a buyer typed it. A command publishes exactly these words. */
+/** A request's conditions as the buyer typed them. The texts are not sanitised, because a command must publish them unchanged. */
 const typedWords = requirementWords((lengthMax) => z.string().max(lengthMax));
 
-/** Returns the texts in which a search for a request looks. */
+/** Returns the texts of a request that a search covers. */
 export function requestTexts(requestId: string, words: RequirementWordsView | null): string[] {
   if (words === null) return [requestId];
   const units = words.slots.flatMap((slot) => (slot.kind === 'number' ? [slot.unit, unitForPeople(slot.unit)] : []));
@@ -41,8 +45,8 @@ export const requirementView = z.strictObject({
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
   /**
-   * True if the request can get no more offers, because its market is closed.
-   * The market was closed when the PKG's master secret was split among several authorities.
+   * True if the request can get no more offers, because its market contract was closed when the network's key service was split among
+   * several companies.
    */
   marketClosed: z.boolean().optional(),
   publisher: address,
@@ -55,7 +59,7 @@ export const requirementView = z.strictObject({
   /** The number of offers so far. */
   offers: z.int(),
   obstacle: errorView.nullable(),
-  /** Set while the request waits for the network. It is then sent without the user. */
+  /** Set while the request waits for the network. It is then sent automatically. */
   isQueued: z.literal(true).exactOptional(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
@@ -79,7 +83,7 @@ export const matchView = z.strictObject({
   ]),
   columns: z.array(z.int().nullable()),
   ready: z.boolean(),
-  /** Set if the verdict is about the part that the request asks for, and the whole dataset cannot be offered. */
+  /** Set if the whole dataset cannot be offered, and the verdict applies only to the columns and time range that the request asks for. */
   onlyAsPart: z.literal(true).exactOptional(),
 });
 export type MatchView = z.infer<typeof matchView>;
@@ -94,7 +98,10 @@ export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'othe
  * `offered` means that the user has made an offer, and has no other dataset for the request.
  */
 export const fits = ['fits', 'nearly', 'offered', 'no'] as const;
-/** `best` is the best dataset that can be offered. In a list for one dataset, it is always the match of that dataset. */
+/**
+ * An open request, and how well the user's datasets fit it. `best` is the best dataset that can be offered.
+ * If the list was filtered by one dataset, it is always that dataset's match.
+ */
 export const openRequestView = z.strictObject({ requirement: requirementView, fit: z.enum(fits), best: matchView.nullable() });
 export type OpenRequestView = z.infer<typeof openRequestView>;
 /**
@@ -117,7 +124,7 @@ export const dryRunView = z.strictObject({
           holds: z.boolean(),
           /** The dataset's actual value, in the claim's unit. It is null for a text, because only the hash of the text is known. */
           found: line(400).nullable(),
-          /** The bound and the actual value in the column's own unit, if they are other numbers in that unit. */
+          /** The bound and the actual value in the column's own unit. Null if converting them would not change the numbers. */
           own: z.strictObject({ bound: line(400), found: line(400) }).nullable(),
         }),
       ),
@@ -128,7 +135,7 @@ export const dryRunView = z.strictObject({
 });
 export type DryRunView = z.infer<typeof dryRunView>;
 
-/** The market refuses a deadline that is further away. */
+/** The longest duration of a request, in days. The market refuses a later deadline. */
 export const DAYS_MAX = 366;
 /** The longest duration of a request and of its exclusivity that the app's form offers, in days. */
 export const publicationLimits = { days: 365, exclusiveDays: 3650 } as const;
@@ -140,7 +147,10 @@ export const requestOperations = {
       filter: z.enum(['can-meet', 'offered']).optional(),
       /** Matches only this dataset. */
       datasetId: id32.optional(),
-      /** Matches nothing, and lists the oldest request first. Requests that contradict their hash are included, without `words`. */
+      /**
+       * Skips the matching against datasets, and lists the oldest request first.
+       * Requests whose text contradicts their hash are included, without `words`.
+       */
       unranked: z.boolean().optional(),
     }),
     pageView(openRequestView).extend({ open: z.int() }),
@@ -154,7 +164,7 @@ export const requestOperations = {
     searchRequest.extend({
       /** Lists only drafts, and open requests that have no offer. */
       filter: z.literal('waiting').optional(),
-      /** Tells only what the home has stored, and does not ask the chain. */
+      /** Returns only what the home has stored, without reading the chain. */
       stored: z.boolean().optional(),
     }),
     pageView(requirementView).extend({ all: z.int(), open: z.int() }),

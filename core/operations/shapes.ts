@@ -1,4 +1,7 @@
-/** The schemas of ids, amounts, texts and progress that all operations share (table.ts). */
+/**
+ * The basic schemas from which the other files in this folder build their requests and responses: ids, amounts, texts, errors and progress.
+ * Those files declare operations, the calls that the app's windows and the command line can make (see table.ts).
+ */
 
 import { z } from 'zod';
 import { errorCodeShape } from '../base/error-code-shape.ts';
@@ -88,7 +91,7 @@ export type ProgressView = z.infer<typeof progressView>;
 /** An entry in the window's list of tasks: work that is running, is waiting or has recently finished. */
 export const taskView = z.strictObject({
   id: localId,
-  /** The name of the IPC channel whose call started the task. For a vault's background work, this is the kind of that work. */
+  /** The name of the IPC channel whose call started the task. For background work, this is the kind of that work. */
   kind: line(80),
   /** The name or id of the item that the task works on. */
   subject: line(subjectLengthMax),
@@ -106,7 +109,10 @@ export const nothing = z.strictObject({});
 export const done = z.strictObject({});
 export const shortName = line(80).trim().min(1);
 export const final = z.strictObject({ blockNumber: z.int() });
-/** The owner agrees that readings of a sealed share leave without a seal. Otherwise the operation fails with `READINGS_SEALED`. */
+/**
+ * The owner's consent to send readings without end-to-end encryption, although the same readings are also in a sealed (end-to-end
+ * encrypted) share. Without it, such an operation fails with `READINGS_SEALED`.
+ */
 export const acceptUnsealed = z.boolean().optional();
 export const datasetRef = z.strictObject({ datasetId: id32 });
 export const requirementRef = z.strictObject({ requestId: id32 });
@@ -118,7 +124,7 @@ export const morePaths = z.array(path).max(499).exactOptional();
 /** A random id by which a window names a file that the user chose (electron/main/calls/file-tokens.ts). */
 export const fileToken = localId;
 export const moreFiles = z.array(fileToken).max(499).exactOptional();
-/** The path is null if the user cancels the save dialog. */
+/** The response of a call that saves a file. The path is null if the user cancels the save dialog. */
 export const savedFile = z.strictObject({ path: z.string().max(4096).nullable() });
 
 /** The kinds of data that can change. A window reloads its queries about a kind that has changed. */

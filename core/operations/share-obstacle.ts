@@ -1,7 +1,14 @@
-/** Chooses between a share's two explanations. Windows import this file, so it takes only types from the operations. */
+/**
+ * If a share (data given to one partner) is not being delivered, its status can hold two explanations: the last error (`obstacle`), and the
+ * reason in `delivery`. This file decides which of them the user sees.
+ * The app's user interface imports this file, so it must import only types from the other files here.
+ */
 import type { ShareView } from './shares.ts';
 
-/** Returns the error that takes the place of the delivery's reason. A lack of coins has the better explanation there. */
+/**
+ * Returns the error to show instead of the delivery's reason, or null to show that reason.
+ * If either side lacks coins, the delivery's reason explains the problem better than the error.
+ */
 export function shownObstacle({ obstacle, delivery }: Pick<ShareView, 'obstacle' | 'delivery'>): ShareView['obstacle'] {
   return delivery?.cause === 'owner-coins' || delivery?.cause === 'partner-coins' ? null : obstacle;
 }

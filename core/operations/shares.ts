@@ -1,4 +1,9 @@
-/** A member's operations on shares: data that one confirmed partner gets (docs/spec/shares.md). A price of 0 means free. */
+/**
+ * A share gives a dataset or a feed (a machine's readings, period by period) to one partner, who gets an invitation file and is confirmed
+ * with a code (docs/spec/shares.md). A price of 0 means free, and a free share is normally sealed, so that only the owner and its partners
+ * can read it. This file declares the calls of both sides: `share.*` for the owner, and `invitation.*` for the partner. operation.ts
+ * explains the notation.
+ */
 
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
@@ -13,19 +18,22 @@ import { keepsSelling } from './listings.ts';
 import { noWindow, vault } from './operation.ts';
 import { acceptUnsealed, address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
 
-/** A profile of the app has two homes, and a window says which one it means. The program ignores this field. */
+/**
+ * A profile of the app has a main home, and a second one that runs in the background (the delegate).
+ * The app uses this field to route the call, and the handler ignores it.
+ */
 const home = z.strictObject({ inDelegate: z.boolean().optional() });
 const routed = { inDelegate: (request: Record<string, unknown>) => request.inDelegate === true };
 const listed = { ...routed, withoutDelegate: 'empty' } as const;
 const saved = { ...routed, saveAs: `invitation.${INVITATION_EXTENSION}` };
 
-/** A command may give the beginning of the id, or the owner's name for the partner. */
+/** Identifies a share. A command may give a prefix of its id, or the owner's name for the partner. */
 const shareRef = home.extend({ shareId: z.string().min(1).max(80) });
 
-/** Names exactly one of `datasetId`, `feed` and `source`. */
+/** What to share. Exactly one of `datasetId`, `feed` and `source` (a connection to a machine) must be set. */
 const shareChoice = home.extend({
   datasetId: id32.optional(),
-  /** A feed that others can buy gets a twin for partners. */
+  /** If this feed is also for sale to others, a separate copy of it is created for partners. */
   feed: shortName.optional(),
   source: shortName.optional(),
   /** `fromMs` is included, and `untilMs` is not. A feed delivers the whole periods between them. */
@@ -33,10 +41,13 @@ const shareChoice = home.extend({
   untilMs: cutChoice.shape.toMs,
   /** The default is free, or the price that the feed's other partners pay. */
   price: wei.optional(),
-  /** A free share is sealed, unless the owner chooses this for a partner or a network that needs an update. */
+  /** Turns sealing off for a free share. This is needed if the partner or the network runs a version that cannot seal. */
   unsealed: z.boolean().optional(),
   acceptUnsealed,
-  /** The owner agrees that a sealed share has public conditions, beyond that its time has a value. `ranges` says so too. */
+  /**
+   * The owner's consent that a sealed share has public conditions, beyond the default one that its time column has a value.
+   * `ranges` implies this consent.
+   */
   publicConditions: z.boolean().optional(),
   /** Only for a dataset: its columns by position, its original file, and a public promise of its ranges. */
   columns: cutChoice.shape.columns,
@@ -46,12 +57,12 @@ const shareChoice = home.extend({
   series: feedChoice.shape.columns.optional(),
   periodSeconds: z.int().optional(),
   every: feedChoice.shape.every,
-  /** Only for a source. It decides the periods and rows, and `series` begins with its columns. */
+  /** Only for a source: a buyer's template, which determines the periods and rows. `series` must begin with its columns. */
   template: feedChoice.shape.template,
-  /** With `template`: the feed promises no conditions and no deadline, so every period leaves. It must be sealed. */
+  /** Only with `template`: the feed promises no conditions and no deadline, so every period is sent. Such a share must be sealed. */
   unpromised: z.boolean().optional(),
   gapWaitSeconds,
-  /** Only for a source: the share gets a feed of its own with this name and these hours. Repeating the choice finds that feed. */
+  /** Only for a source: the share gets a feed of its own, with this name and these working hours. Repeating the call reuses that feed. */
   feedName: shortName.optional(),
   hours: feedChoice.shape.hours,
   /** Only for a source: the hash of terms of use whose text the home has stored. */
@@ -90,9 +101,9 @@ export const sharePlanView = sharedData.extend({
   columns: z.array(line(300)),
   /** Whether the feed has other partners, whose price applies. */
   isPriceFixed: z.boolean(),
-  /** Set if the share needs `acceptUnsealed`. It is one of the `warnings`. */
+  /** The warning that explains why the share needs `acceptUnsealed`, or null. It is also in `warnings`. */
   exposure: localizedText.nullable(),
-  /** Set if the share needs `publicConditions`. It says what they show. */
+  /** What the share's public conditions would reveal. Set if the share needs `publicConditions`. */
   needsConsent: localizedText.nullable(),
   /** What other members can see, and what a forwarded invitation shows. */
   becomesPublic: z.array(localizedText),
@@ -100,7 +111,10 @@ export const sharePlanView = sharedData.extend({
 });
 export type SharePlanView = z.infer<typeof sharePlanView>;
 
-/** How the delivery stands. `working` needs a paid delivery, and for a feed a recent one. `blocked` needs somebody's action. */
+/**
+ * The status of a share's delivery. It is `working` only after a completed delivery, which for a feed must be recent.
+ * `blocked` means that somebody must act.
+ */
 export const shareDeliveryView = z.strictObject({
   state: z.enum(['working', 'waiting', 'blocked']),
   /** `confirmation`, `owner` and `partner` say whose turn it is. */
@@ -124,7 +138,7 @@ export const shareDeliveryView = z.strictObject({
 });
 export type ShareDeliveryView = z.infer<typeof shareDeliveryView>;
 
-/** No view of the owner has a code, because the owner must get it from the partner. */
+/** The other side of a share. It deliberately has no confirmation code, because the owner must get that code from the partner. */
 const partyView = z.strictObject({ address, name: confirmedNameView.nullable() });
 
 export const shareView = sharedData.extend({
@@ -137,12 +151,12 @@ export const shareView = sharedData.extend({
   datasetId: id32.nullable(),
   feed: line(120).nullable(),
   /**
-   * `invited`: nobody has asked. `asking`: somebody waits for `share.confirm`. `restored`: the partner must be confirmed again.
-   * `ending`: an offer may still be open, or the storage nodes lack the end.
+   * `invited`: nobody has used the invitation. `asking`: somebody waits for `share.confirm`. `restored`: after a restore, the partner must
+   * be confirmed again. `ending`: an offer may still be open, or the storage nodes do not know of the end yet.
    */
   state: z.enum(['invited', 'asking', 'active', 'restored', 'ending', 'ended']),
   partner: partyView.nullable(),
-  /** Whether the partner of a sealed share was confirmed only by name. `share.confirm` then still takes its code. */
+  /** Whether the partner of a sealed share was confirmed only by name. The owner can still add the partner's code with `share.confirm`. */
   isVouched: z.boolean(),
   /** The others who have asked with this invitation, or with only its link. Only those who `canBeConfirmed` have the invitation. */
   attempts: z.array(partyView.extend({ atMs: z.int(), canBeConfirmed: z.boolean() })),
@@ -163,22 +177,31 @@ const savedShareView = shareView.extend({
   mail: z.strictObject({ subject: localizedText, body: z.array(localizedText) }),
 });
 
-/** The file to write, and what it carries beside the share. The home keeps none of it. A window gives only `from`. */
+/**
+ * Where to write the invitation, and its extra fields, such as the sender's name. The home stores none of them.
+ * The app's window may set only `from`.
+ */
 const invitationFile = { path, ...invitationExtrasSchema.shape };
 const notFromWindow = { path: true, admission: true, invitee: true } as const;
-/** Only in the app that runs the network: the invitation also admits a newcomer. */
+/** Whether the invitation also admits the partner to the network. Possible only in the app that runs the network. */
 const admits = z.boolean().optional();
 
 export const shareOperations = {
-  /** Checks a choice, and tells what it would share. It changes nothing. */
+  /** A dry run: validates the choice, and reports what it would share. */
   'share.plan': vault.query(shareChoice, sharePlanView, routed),
-  /** Writes the invitation to `path`. The same choice for the same partner gives the same share until it is ended. */
+  /**
+   * Creates a share, and writes its invitation to `path`.
+   * Repeating the same choice for the same partner returns the same share, until that share is ended.
+   */
   'share.add': vault.task(shareChoice.extend({ with: shortName, ...invitationFile }), savedShareView, {
     ...saved,
     windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling, admits }),
     windowResponse: (response) => response.nullable(),
   }),
-  /** Makes a queued share, and writes no invitation. It fails if the share would go beyond the `agreed` plan. */
+  /**
+   * Creates a share that was queued while offline, without writing an invitation.
+   * Fails if the share would go beyond the plan to which the owner has `agreed`.
+   */
   'share.make': noWindow.task(shareChoice.extend({ with: shortName, agreed: sharePlanView.optional() }), shareView.pick({ shareId: true })),
   /** Writes the invitation again. */
   'share.save': vault.action(shareRef.extend(invitationFile), savedShareView, {
@@ -186,9 +209,11 @@ export const shareOperations = {
     windowRequest: (request) => request.omit(notFromWindow),
     windowResponse: (response) => response.nullable(),
   }),
-  /** Newest first. */
+  /** Lists the owner's shares, newest first. */
   'share.list': vault.query(home, z.array(shareView), listed),
-  /** Takes one of: the partner's code, its exact confirmed name, or `again` for the partner of a `restored` share. */
+  /**
+   * Confirms the partner. It takes one of: the partner's code, its exact confirmed name, or `again` for the partner of a `restored` share.
+   */
   'share.confirm': vault.action(
     shareRef.extend({ code: z.string().optional(), name: z.string().optional(), again: z.boolean().optional() }),
     shareView,
@@ -213,11 +238,11 @@ export const invitationView = sharedData.extend({
   state: z.enum(['joining', 'needs-role', 'needs-delegate', 'needs-consent', 'waiting', 'receiving', 'delivered', 'ended', 'stopped']),
   /** The partner tells the owner this code. Null until the request is on the chain. */
   code: line(40).nullable(),
-  /** Whether the owner's listing or an offer shows that the owner needs no code. */
+  /** Whether the owner's listing or an offer shows that the owner has confirmed this partner, and so does not need the code. */
   isConfirmed: z.boolean(),
   /** Whether a running sealed share was confirmed only by name. The owner can still add the code. */
   isVouched: z.boolean(),
-  /** Null before the request, and after the owner's or the partner's own end. */
+  /** Null before the partner's request is published, and after either side has ended the share. */
   delivery: shareDeliveryView.nullable(),
   /** The received dataset, or the subscription of the feed. */
   offerId: offerIdText.nullable(),
@@ -242,14 +267,14 @@ const acceptance = shareConsent.extend({
 
 export const invitationOperations = {
   /**
-   * Stores an invitation, also before the membership is approved, and takes the steps that are possible now. Repeating it is harmless.
-   * With `viaDelegate`, this home asks for nothing, and waits for `invitation.handOver`.
+   * Stores an invitation, even before the membership is approved, and takes the steps that are possible now. Safe to repeat.
+   * With `viaDelegate`, this home publishes no request, and waits for `invitation.handOver`.
    */
   'invitation.accept': noWindow.task(acceptance.extend({ viaDelegate: z.boolean().optional() }), invitationView),
   'invitation.consent': vault.task(shareRef.extend(shareConsent.shape), invitationView, { ...routed, cancellable: false }),
-  /** Signs for one of the member's delegates. Returns the request for that delegate's `invitation.accept`. */
+  /** Authorises one of the member's delegates to use the invitation. Returns the request for that delegate's `invitation.accept`. */
   'invitation.handOver': noWindow.action(shareRef.extend({ delegate: address }), acceptance),
-  /** Newest first. `withoutFleets` leaves out those that have become the subscription of a fleet's machine. */
+  /** Lists the accepted invitations, newest first. `withoutFleets` omits those whose feed is a machine of a fleet. */
   'invitation.list': vault.query(
     home.extend({ shareId: z.string().max(80).optional(), withoutFleets: z.boolean().optional() }),
     z.array(invitationView),

@@ -1,4 +1,8 @@
-/** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
+/**
+ * Declares the calls with which an owner manages sources (docs/spec/sources.md). A source collects readings from a machine, from a folder,
+ * or from a listener to which machines write. It stores them in its journal, as one series for each sensor. In the app, these calls run in
+ * a background process, the delegate (see operation.ts).
+ */
 
 import { z } from 'zod';
 import { healthView } from './health.ts';
@@ -13,7 +17,7 @@ export const seriesName = z.string().min(1).max(300);
 /** Readings of one series that were set aside for one reason, or that are stored but in doubt. */
 export const problemView = z.strictObject({
   code: line(40),
-  /** The topic, node or file, if no series is known. */
+  /** The affected series. If none is known, this is the topic, node or file instead. */
   series: line(300).nullable(),
   why: localizedText,
   example: line(200).nullable(),
@@ -22,7 +26,7 @@ export const problemView = z.strictObject({
   isStored: z.boolean(),
   /** The names of the feeds that sell the affected series. */
   feeds: z.array(z.string()),
-  /** Whether it is a question that waits for the owner. */
+  /** Whether the problem is a question that the owner has yet to answer. */
   isOpen: z.boolean(),
   step: localizedText,
   action: z.enum(['rule', 'answer', 'reset', 'continue', 'rebirth', 'pick']).nullable(),
@@ -45,7 +49,7 @@ export const sourceView = z.strictObject({
   address: line(4096),
   /** Whether machines write with https. */
   hasTls: z.boolean(),
-  /** `stopped`: no program keeps this home going. `full`: the journal takes no more readings. */
+  /** `stopped`: no program is running in this home. `full`: the journal accepts no more readings. */
   state: z.enum(['stopped', 'waiting', 'receiving', 'silent', 'full', 'failed']),
   series: z.int(),
   /** The readings in the journal, and the times of the first and the last of them. */
@@ -56,13 +60,13 @@ export const sourceView = z.strictObject({
   bytes: z.int(),
   keepDays: z.int(),
   keepBytes: z.int(),
-  /** Readings that were not taken, such as those from the future. */
+  /** Readings that were rejected, such as those with a time in the future. */
   setAside: z.array(z.strictObject({ reason: localizedText, count: z.int() })),
   /** Open questions come first. */
   problems: z.array(problemView),
   /** The times in which readings may have been lost, newest first. */
   gaps: z.array(gapView),
-  /** What the machine has granted, such as the length of its queue. */
+  /** The connection settings that the machine has granted, such as the length of its queue. */
   facts: z.array(localizedText),
   /** The owner's rules for a machine or a listener. */
   rules: z.array(rule),
@@ -88,12 +92,18 @@ export type SourceSeriesView = z.infer<typeof sourceSeriesView>;
 /** A machine needs this token to write to a source. It gives no right to read. */
 const withToken = sourceView.extend({ token: line(200).nullable() });
 
-/** A source takes over the login of a connection that has passed its test. With `access` instead, nothing is tested. */
+/**
+ * What to read from a machine, and how to log in. `connectionId` reuses the login of a successful `source.connect`.
+ * A login in `access` is used without a test.
+ */
 const machineRequest = machineChoice.extend({ connectionId: localId.optional(), access: machineAccess.optional() });
 const tls = z.strictObject({ certificate: path, key: path }).optional();
 
 export const sourceOperations = {
-  /** `url` may be a folder. A listener beyond this machine needs `tls`, the files of its certificate and its key. */
+  /**
+   * Adds a source. `url` may also be a folder.
+   * A listener that other computers can reach needs `tls`, the files of its certificate and its key.
+   */
   'source.add': delegate.task(
     sourceRef.extend({
       url: path,
@@ -121,16 +131,17 @@ export const sourceOperations = {
     },
   ),
   /**
-   * Answers all questions that fit. `keep` goes on without a warning. `split` reads a doubtful series as a new source would.
-   * For files that cover the same time, `split` means other sensors, and `replace` a correction.
+   * Answers all open questions that match `series` and `code`. `keep` continues without a warning.
+   * `split` reads a doubtful series as a new source would.
+   * For files that cover the same time, `split` means that they come from different sensors, and `replace` that one corrects the other.
    */
   'source.answer': delegate.action(
     sourceRef.extend({ series: seriesName.optional(), code: line(40).optional(), answer: z.enum(['keep', 'split', 'replace']) }),
     sourceView,
   ),
-  /** The series starts again with its next reading, and its earlier readings cannot be read. Fails while a feed sells it. */
+  /** Restarts a series with its next reading. Its earlier readings can then no longer be read. Fails while a feed sells the series. */
   'source.resetSeries': delegate.action(sourceRef.extend({ series: seriesName }), sourceView),
-  /** Stores the further readings of the series `from` in `series`. Null ends that. */
+  /** From now on, stores the readings that arrive for the series `from` in `series`. A null `from` ends this redirection. */
   'source.continueSeries': delegate.action(sourceRef.extend({ series: seriesName, from: seriesName.nullable() }), sourceView),
   'source.list': delegate.query(nothing, z.array(sourceView), { withoutDelegate: 'empty' }),
   'source.get': delegate.query(sourceRef, sourceView),

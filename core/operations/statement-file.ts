@@ -1,4 +1,7 @@
-/** The content of a saved statement, and its CSV format. The CSV escapes text that users have entered. */
+/**
+ * An account statement lists a member's trades for bookkeeping, and can be saved as CSV or as a printable page (statement-page.ts).
+ * This file defines the content that both formats use, and writes the CSV. The CSV escapes text that users have entered.
+ */
 import { z } from 'zod';
 import { formatCoins, isFree } from '../base/coins.ts';
 import { visibleLine } from '../base/visible-text.ts';
@@ -7,7 +10,7 @@ import { dayOf, sumOfMoney } from '../sharing/rates.ts';
 import { address, type Language, languageName, line, seconds } from './shapes.ts';
 import { closingLengthMax, statementNumber } from './statements.ts';
 
-/** `seconds` is shown as a local day, and `utcSeconds` as a day in UTC. An unknown `decimal` (null) leaves the cell empty. */
+/** A cell of a table. `seconds` is shown as a local day, and `utcSeconds` as a day in UTC. A null `decimal` leaves the cell empty. */
 const cell = z.union([
   line(1000),
   // The CSV has the exact amount. The page rounds it, or has `label` in its place.
@@ -61,7 +64,7 @@ export const statementView = table.extend({
   notes: z.array(line(1000)).max(20),
   /** A table of totals above the page's main table. The CSV omits it. */
   summary: table.exactOptional(),
-  /** Makes the page a document for bookkeeping. The CSV omits it. */
+  /** The invoice-like parts of the page, such as the issuer, the recipient and the statement's number. The CSV omits them. */
   letter: letter.exactOptional(),
 });
 export type StatementView = z.infer<typeof statementView>;

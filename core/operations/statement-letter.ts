@@ -1,4 +1,7 @@
-/** The parts of a statement that bookkeeping needs: the parties, the number, the dates, and one line for each feed or dataset. */
+/**
+ * A monthly statement lists a member's trades. This file builds the invoice-like parts of its printed page, which bookkeeping needs: the
+ * issuer and the recipient, the number, the dates, and one line for each feed or dataset.
+ */
 
 import { isFree } from '../base/coins.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -23,7 +26,7 @@ export function otherRole({ kind }: EntryView): RoleName {
   return kind === 'bought' || kind === 'deposit-received' ? 'owner' : 'consumer';
 }
 
-/** Names the other party as the app names an unknown pseudonym. */
+/** Returns a label such as "Owner 3F2A" for the other party, as the app shows for a member whose name is unknown. */
 export function pseudonymOf(entry: EntryView): Sentence {
   const code = entry.other.slice(2, 6).toUpperCase();
   return otherRole(entry) === 'owner' ? say`Owner ${code}` : say`Buyer ${code}`;
@@ -59,7 +62,10 @@ export function letterOf(
   };
 }
 
-/** Returns one table for each kind of entry. Its heading says who pays, so its amounts have no sign. */
+/**
+ * Returns one table for each kind of entry, such as purchases and sales.
+ * The amounts have no sign, because the table's heading says who pays.
+ */
 export function sectionsOf(
   entries: readonly EntryView[],
   currency: string | null,
@@ -92,7 +98,7 @@ export function sectionsOf(
   });
 }
 
-/** `entries` are the trades of one line, oldest first. */
+/** Returns the description of one line: its subject, its dates, and its listing or offer. `entries` are the line's trades, oldest first. */
 function descriptionOf(entries: readonly EntryView[], translate: Translate): Cell {
   const first = entries[0] as EntryView;
   const { subject, listingId, offerId, atSeconds } = entries.at(-1) as EntryView;

@@ -1,4 +1,7 @@
-/** Lays out a statement as a page for printing. Invariant: every text passes through {@link escaped}, so users' text stays text. */
+/**
+ * Renders an account statement (a list of trades with totals) as an HTML page for printing.
+ * Invariant: every text passes through {@link escaped}, so text from users cannot inject HTML.
+ */
 
 import { roundedCoins } from '../base/coins.ts';
 import { visibleLine } from '../base/visible-text.ts';
@@ -48,7 +51,8 @@ export function statementPage({ language, title, warning, notes, summary, letter
   if (letter === undefined) parts.push(sums, tableHtml(trades, language), footer);
   else {
     const sections = letter.sections.map((section) => `<h2>${escaped(section.heading)}</h2>${tableHtml(section, language)}`).join('\n');
-    // The table of all members is an overview, and comes first. One member's sums follow its lines, as on an invoice.
+    // In the statement for all members, the totals are an overview, and come first.
+    // In one member's statement, they follow the lines, as on an invoice.
     parts.push(headerHtml(letter), isWide ? sums + sections : sections + sums);
     parts.push(`<p class="closing">${escapedLines(letter.closing)}</p>`, footer);
     if (trades.rows.length > 0)
@@ -81,7 +85,10 @@ function tableHtml({ columns, rows, total }: Table, language: Language): string 
   ].join('\n');
 }
 
-/** A text may break inside a word only if it has a long one. Otherwise a narrow column would also break short words and offer ids. */
+/**
+ * Returns a cell's CSS class. Only a text with a very long word gets `long`, which allows line breaks inside words.
+ * Otherwise a narrow column would also break short words and offer ids.
+ */
 function kindOf(value: Cell = ''): string {
   if (typeof value === 'string') return /\S{21}/.test(value) ? 'long' : 'text';
   if ('name' in value) return kindOf(value.name);

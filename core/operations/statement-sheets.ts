@@ -1,6 +1,7 @@
 /**
- * Lays out monthly statements as tables, for the app and for commands.
- * Invariant: a statement for one member shows the other side of a trade only as a pseudonym, or by its confirmed name.
+ * Members trade in the network's coins, and settle with the operator in real money each month. This file turns a month's trades into the
+ * tables of a statement (a sheet), which the app and the commands save as CSV or as a printable page.
+ * Invariant: a statement for one member reveals the other side of a trade only as a pseudonym, or by its publicly confirmed name.
  */
 
 import { roundedCoins } from '../base/coins.ts';
@@ -13,7 +14,7 @@ import { letterOf, type NameOf, otherRole, pseudonymOf, sectionsOf, type Transla
 import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from './statements.ts';
 
 const kinds = { bought: say`Purchase`, sold: say`Sale`, 'deposit-lost': say`Deposit lost`, 'deposit-received': say`Deposit received` };
-/** These words are the columns of a released CSV format. */
+/** These labels are the column titles of a released CSV format, so they must not change. */
 const sums = {
   bought: say`Bought`,
   sold: say`Sold`,
@@ -26,7 +27,7 @@ type SumName = keyof typeof sums;
 const allSums = Object.keys(sums) as SumName[];
 const ownSums = ['bought', 'sold', 'deposits', 'owed'] as const;
 const printedSums = { ...sums, owed: say`Result`, paid: say`Paid externally` };
-/** The words for a positive sum and for a negative one. They replace the sign. */
+/** The labels for a positive and for a negative sum. The page shows them instead of a sign. */
 const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
   deposits: [say`Deposits received`, say`Deposits lost`],
   owed: [say`Amount due to you`, say`Amount that you owe`],
@@ -34,7 +35,10 @@ const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
   open: [say`Still due to you`, say`Still to pay`],
 };
 
-/** The operator's statement of a month. If `isOfOne`, it has one line and is meant for that member. */
+/**
+ * Builds the operator's statement of a month.
+ * With `isOfOne`, `statement` covers a single member, and the sheet is addressed to that member.
+ */
 export function settlementSheet(statement: SettlementView, isOfOne: boolean, translate: Translate, nowMs: number): Sheet {
   const one = isOfOne ? statement.lines[0] : undefined;
   return one === undefined ? networkSheet(statement, translate, nowMs) : memberSheet(statement, one, translate, nowMs);
@@ -65,7 +69,7 @@ function networkSheet(statement: SettlementView, translate: Translate, nowMs: nu
   const { month, currency, lines, network, letterhead } = statement;
   const entries = lines.flatMap(({ name, entries: own }) => own.map((entry) => ({ name, entry })));
   const all = entries.map(({ entry }) => entry);
-  // The two entries of a trade differ in the sign of their amount.
+  // Each trade has two entries, which differ in the sign of their amount. We find the other party's name through the opposite entry.
   const sideOf = ({ offerId, atSeconds, wei }: EntryView, sign: bigint) => `${offerId} ${atSeconds} ${sign * BigInt(wei)}`;
   const names = new Map(entries.map(({ name, entry }) => [sideOf(entry, 1n), name]));
   const nameOf: NameOf = (entry) => names.get(sideOf(entry, -1n)) ?? entry.other;
@@ -73,7 +77,8 @@ function networkSheet(statement: SettlementView, translate: Translate, nowMs: nu
   const sections = lines.flatMap(({ name, entries: own }) =>
     sectionsOf(own, currency, translate, nameOf).map((section) => ({ ...section, heading: `${name.slice(0, 100)}: ${section.heading}` })),
   );
-  // Members pay in money. After a change of a rate, an open amount in coins would contradict the one in money.
+  // Show paid and open amounts only in real money if possible, because members pay in that.
+  // After a rate has changed, an open amount in coins would contradict it.
   const isInMoney = currency !== null && lines.every(({ money }) => money.open !== null);
   return {
     title: translate(say`Settlement ${month}: ${network}`),
@@ -107,7 +112,7 @@ function partyNames({ confirmed }: Pick<SettlementView, 'confirmed'>, translate:
   return (entry) => names.get(entry.other) ?? privateName?.(entry.other, otherRole(entry)) ?? translate(pseudonymOf(entry));
 }
 
-/** A buyer has paid the owners already, so a debt needs its reason. */
+/** Explains why a buyer owes money although it has already paid the owners. */
 export const reasonForDebt = say`You have paid for your trades in coins. The operator provided those coins, and bills you for them.`;
 
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
@@ -179,7 +184,10 @@ function tradeTable(
   };
 }
 
-/** One row for each sum of one member. Money decides who pays, if it is known. */
+/**
+ * Returns one row for each sum of one member. The sign of the amount in real money decides who pays.
+ * If that amount is unknown, the coins decide.
+ */
 function sumTable<Name extends SumName>(
   names: readonly Name[],
   line: Record<Name, string> & { readonly money: Record<Name, string | null> },
@@ -192,7 +200,7 @@ function sumTable<Name extends SumName>(
     const money = line.money[name];
     const isTurned = words !== undefined && (money ?? line[name]).startsWith('-');
     const wei = isTurned ? -BigInt(line[name]) : BigInt(line[name]);
-    // Members pay in money. With several rates, an amount in coins can contradict the one in money.
+    // Omit the coins where they could contradict the real money that the member pays, which can happen if several rates apply.
     const hasCoins = words === undefined || money === null || ((name === 'owed' || name === 'deposits') && wei >= 0n);
     return [
       translate(words === undefined || isZeroMoney(money ?? roundedCoins(line[name])) ? printedSums[name] : words[isTurned ? 1 : 0]),
@@ -208,7 +216,9 @@ function sumTable<Name extends SumName>(
   };
 }
 
-/** One row for each member. The columns up to the note are a released CSV format, so the amounts in money follow them. */
+/**
+ * Returns one row for each member. The columns up to the note are a released CSV format, so the amounts in real money come after the note.
+ */
 function memberTable({ lines, currency }: SettlementView, translate: Translate, words: typeof sums, inCoins: readonly SumName[]): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);
   const figures = (of: readonly SettlementLineView[], note: string) => [

@@ -1,4 +1,8 @@
-/** The shapes of monthly statements, and a member's operations on its own statements and on the rates. Days and months are in UTC. */
+/**
+ * Members trade in the network's coins, and settle in real money at exchange rates that the operator sets.
+ * This file has the schemas of the monthly statements, and declares the calls with which a member reads its own statements and the rates
+ * (see operation.ts for the notation). Days and months are in UTC.
+ */
 import { z } from 'zod';
 import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/rates.ts';
 import { monthPattern } from '../sharing/settlement.ts';
@@ -25,7 +29,7 @@ export const letterheadView = z.strictObject({
   recipients: z.record(applicationIdText, line(addressLengthMax)),
 });
 export type Letterhead = z.infer<typeof letterheadView>;
-/** What a change does not name stays. */
+/** A change to the letterhead. Omitted fields keep their values. */
 export const letterheadChange = letterheadView.partial();
 export type LetterheadChange = z.infer<typeof letterheadChange>;
 
@@ -85,13 +89,16 @@ export const settlementView = ofMonth.extend({
 });
 export type SettlementView = z.infer<typeof settlementView>;
 
-/** `isSettled` is false on an external chain, where the coins themselves were the payment. */
+/**
+ * A member's own totals for one month. `isSettled` says whether the network settles in real money.
+ * It is false on an external chain, where the coins themselves are the payment.
+ */
 const ownMonth = ofMonth.extend({
   ...weiSums,
   trades: z.int(),
   money: moneySums,
   isSettled: z.boolean(),
-  /** Set while offline. Later trades and rates are missing. */
+  /** Set while offline, to the time of the stored data. Later trades and rates are missing. */
   asOfMs: z.int().exactOptional(),
 });
 export type OwnMonth = z.infer<typeof ownMonth>;
@@ -107,11 +114,12 @@ const ownStatement = ownMonth.extend({
 export type OwnStatement = z.infer<typeof ownStatement>;
 
 export const statementOperations = {
-  /** This query reads only the network file. */
+  /** Returns the exchange rates. They are in the stored network file, so this works offline. */
   'statement.rates': vault.query(nothing, ratesSchema.nullable()),
   /**
-   * Converts the sum `wei` of the member's sales or purchases: of all, of a local month or year, or `of` one listing or subscription.
-   * `money` is null if a trade has no rate, or if the trades add up to another sum.
+   * Converts `wei`, a total of the member's sales or purchases, to real money.
+   * The total covers all trades, those of a `period` (a local month or year), or those `of` one listing or subscription.
+   * `money` is null if a trade has no rate, or if the trades do not add up to `wei`.
    */
   'statement.worth': vault.query(
     z.strictObject({ wei, side: roleName, period: periodText.optional(), of: line(66).optional() }),

@@ -1,4 +1,8 @@
-/** A member's operations on subscriptions: standing orders for a feed (docs/spec/feeds.md). */
+/**
+ * A feed sells a machine's readings period by period, for example each hour. A subscription buys each period automatically within a budget,
+ * and can write these deliveries into a table (docs/spec/feeds.md). This file declares the calls with which a buyer manages subscriptions.
+ * In the app, most of them run in a background process, the delegate (see operation.ts).
+ */
 
 import { z } from 'zod';
 import { exportFormats } from '../dataset/table/exported.ts';
@@ -12,17 +16,18 @@ import { requirementWordsView } from './requests.ts';
 import { address, errorView, id32, line, localizedText, offerIdText, path, wei } from './shapes.ts';
 import { shareReadersView } from './shares.ts';
 
-/** The end of a subscription for which the user has chosen none. */
+/** The end time that is used if the user has chosen none. */
 export const OPEN_END_MS = Date.UTC(2100, 0);
 
-/** A command may give the beginning of the id. */
+/** Identifies a subscription. A command may give a prefix of the id. */
 const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
 const destination = { path: path.optional(), ...destinationFields };
 const listingRef = acceptedListing.pick({ listing: true });
 
 /**
- * What a fleet's buyer should know of a period. An invited machine's period is `outside` a range of the template, or `incomplete`.
- * Another machine's period is `skipped` if it lies within the working hours, and only later periods have arrived.
+ * A problem with one period of a machine in a fleet (many similar feeds in one table).
+ * For a machine that joined by invitation, the period can be `outside` an expected range, or `incomplete`.
+ * For any other machine, it is `skipped` if it lies within the working hours, and only later periods have arrived.
  */
 export const periodFinding = z.strictObject({
   startMs: z.int(),
@@ -44,7 +49,10 @@ export const deliveryView = z.strictObject({
   reason: localizedText.nullable(),
   /** Only for a machine of a fleet. */
   finding: periodFinding.pick({ kind: true, why: true }).nullable(),
-  /** Null unless the period is paid, belongs in the subscription's table, and has been compared with it. */
+  /**
+   * Whether the period has been written to the subscription's table.
+   * Null unless the period is paid, belongs in that table, and has been compared with it.
+   */
   inTable: z.boolean().nullable(),
   rows: z.int().nullable(),
   /** How long after its end the period was recorded. The data existed at that time. */
@@ -82,7 +90,10 @@ export const subscriptionView = z.strictObject({
   owner: address,
   /** Who can read a shared feed. Null without an invitation. */
   readers: shareReadersView.nullable(),
-  /** `paused`: a delivery failed its check, and the buyer must look at it. `used-up`: the budget allows no further period. */
+  /**
+   * `paused`: a delivery failed its check, and the buyer must acknowledge that with `subscription.resume`.
+   * `used-up`: the budget allows no further period.
+   */
   state: z.enum(['running', 'paused', 'used-up', 'stopped', 'ended']),
   budget: wei,
   spent: wei,
@@ -93,7 +104,7 @@ export const subscriptionView = z.strictObject({
   /** The folder or CSV file that the deliveries go into. */
   into: line(4096).nullable(),
   ...destinationView,
-  /** Set if that is the table of a fleet. */
+  /** Set if the deliveries go into the table of a fleet. */
   fleet: z.strictObject({ name: line(80), machine: line(80) }).nullable(),
   paid: z.int(),
   /** How many paid periods the table lacks, including those that earlier subscriptions paid for. */
@@ -112,7 +123,7 @@ export const foundSubscriptionView = z.strictObject({
   subscriptionId: line(66),
   listingId: id32,
   buyer: address,
-  /** Null if a pseudonym of this home has subscribed. */
+  /** The member's delegate that has subscribed, or null if a pseudonym of this home has. */
   delegate: z.strictObject({ number: z.int(), isEnded: z.boolean() }).nullable(),
   price: wei,
   budget: wei,
@@ -138,17 +149,20 @@ export const exportFields = {
 export const exportedView = z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) });
 
 export const subscriptionOperations = {
-  /** `fromMs` defaults to the start of the current period. A free feed needs no budget. */
+  /** Subscribes to a feed. `fromMs` defaults to the start of the current period. A free feed needs no budget. */
   'subscription.add': delegate.task(
     acceptedListing.extend({
       budget: wei.optional(),
       untilMs: z.int(),
       fromMs: z.int().optional(),
       ...destination,
-      /** The answer to `subscription.buyers`, for a delegate. A period that one of them has bought is refused without `payAgain`. */
+      /**
+       * For a delegate: the member's other accounts, from `subscription.buyers`.
+       * A period that one of them has already bought is refused, unless `payAgain` is set.
+       */
       otherBuyers: z.array(address).max(10_000).optional(),
       payAgain: z.boolean().optional(),
-      /** Refuses a feed that promises a later deadline, or none. */
+      /** Refuses the feed unless it promises to record each period within this time. */
       recordWithinSeconds: z.int().min(0).optional(),
     }),
     subscriptionView,
@@ -168,12 +182,18 @@ export const subscriptionOperations = {
   ),
   /** `refresh` first asks the storage nodes for a new version. */
   'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView),
-  /** The periods that have ended, newest first, or only the one that holds `atMs`. The first 50 paid ones of a page are measured. */
+  /**
+   * Lists the periods that have ended, newest first, or only the one that contains `atMs`.
+   * Coverage and gaps are measured for the first 50 paid periods of a page.
+   */
   'subscription.periods': delegate.query(
     pageRequest.extend({ ...subscriptionRef.shape, withColumns: z.boolean().optional(), atMs: z.int().optional() }),
     pageView(deliveryView),
   ),
-  /** Goes on under the newest version. `budget` includes what was spent, and is needed only if the feed was free. */
+  /**
+   * Accepts the newest version of the feed's listing, and continues under it.
+   * `budget` includes what was spent, and is needed only if the feed was free.
+   */
   'subscription.accept': delegate.task(
     subscriptionRef.extend({ version: z.int(), price: wei, terms: id32.optional(), budget: wei.optional() }),
     subscriptionView,
@@ -185,9 +205,12 @@ export const subscriptionOperations = {
     windowRequest: (request) => request.omit({ path: true, replaces: true }),
     windowResponse: (response) => response.nullable(),
   }),
-  /** The unfinished subscriptions on the chain that this home does not run. `listing` is the link of an unlisted feed among them. */
+  /**
+   * Lists the member's unfinished subscriptions on the chain that this home does not run, for example after a restore.
+   * `listing` supplies the link of a feed that is not in the catalogue.
+   */
   'subscription.found': vault.query(listingRef.partial(), z.array(foundSubscriptionView)),
-  /** Runs a found subscription of one of this home's pseudonyms again. */
+  /** Resumes a subscription from `subscription.found` that belongs to one of this home's pseudonyms. */
   'subscription.continue': noWindow.task(listingRef.partial().extend({ ...subscriptionRef.shape, ...destination }), subscriptionView, {
     cancellable: false,
   }),
@@ -198,12 +221,12 @@ export const subscriptionOperations = {
     subscriptionView,
     { funds: 'subscription' },
   ),
-  /** Chooses where the deliveries go, and writes all of them there that are missing. Without `path`, the table stays. */
+  /** Chooses where the deliveries go, and writes the missing ones there. Without `path`, the current table is kept. */
   'subscription.into': delegate.task(subscriptionRef.extend(destination), subscriptionView, {
     windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
     windowResponse: (response) => response.nullable(),
   }),
-  /** Acknowledges the deliveries that failed their check, and goes on buying. */
+  /** Acknowledges the deliveries that failed their check, and resumes buying. */
   'subscription.resume': delegate.action(subscriptionRef, subscriptionView),
   'subscription.stop': delegate.task(subscriptionRef, subscriptionView, { cancellable: false, funds: 'subscription' }),
 } as const;

@@ -1,5 +1,6 @@
 /**
- * The table of all operations of a member's program. The window, the command line and the tests call these operations and nothing else.
+ * The whole API of a member's program, as one table. Each entry is an operation: a named call with a request schema and a response schema
+ * (see operation.ts). The app's window, the command line and the tests call these operations and nothing else.
  * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
  * Offer ids and Poseidon hashes are decimal strings. Other ids and hashes are lower-case hexadecimal.
  */

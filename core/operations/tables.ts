@@ -1,4 +1,7 @@
-/** The views of a file before its import, and the place of a table (core/services/data). */
+/**
+ * Before a file is imported, the program inspects it, and shows the user its columns, its first rows and any ambiguities. This file has the
+ * schema of that result, and the type that identifies a stored table. core/services/data/inspection.ts does the inspection.
+ */
 
 import { z } from 'zod';
 import { importOptionsSchema } from '../dataset/import/options.ts';
@@ -38,7 +41,7 @@ export const contentView = z.strictObject({
       name: line(titleLengthMax),
       /** The new name that an option or a preset gives the column. */
       title: line(titleLengthMax).nullable(),
-      /** The place of the column in the file, counted from 1. Null for a sensor. */
+      /** The position of the column in the file, counted from 1. Null for a sensor. */
       number: z.int().nullable(),
       unit: line(unitLengthMax),
       /** What the file says about the unit. It differs from `unit` if an option or a preset has replaced it. */
@@ -65,7 +68,7 @@ export const contentView = z.strictObject({
   /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(localizedText),
-  /** The topics of the questions and losses. A preset keeps them as accepted. */
+  /** Identifiers for the `questions` and `losses`. A preset stores them to remember what the user has accepted. */
   topics: z.array(z.string()),
   /** What the import would round. `column` is the name of the column. Fine rounding needs no warning. */
   losses: z.array(z.strictObject({ column: line(titleLengthMax), words: localizedText, isFine: z.boolean() })),

@@ -1,6 +1,9 @@
-/** The steps outside a trade's normal flow, which the operation `offer.step` takes. */
+/**
+ * Lists the exceptional steps that a user can take in a trade, such as revoking an offer or claiming a refund.
+ * The app and the command line pass one of them to the call `offer.step`.
+ */
 
-/** The steps, by the party that takes them. */
+/** The steps, grouped by the side that takes them. `consumer` is the buyer. */
 export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 

@@ -1,4 +1,7 @@
-/** The settings and reports of a network that runs unattended: its backup schedule, its nodes' quotas and its last day. */
+/**
+ * Schemas and helpers for an operator whose network runs unattended: the schedule of automatic backups, the storage nodes' quotas, and the
+ * record of which services were down in the last 24 hours.
+ */
 import { z } from 'zod';
 import { errorView, path } from './shapes.ts';
 
@@ -10,7 +13,7 @@ export const defaultRhythm: BackupRhythm = { everyHours: 24, keep: 7 };
 
 export const scheduleView = backupRhythm.extend({
   folder: path,
-  /** The number of backups that the folder held after the last one. */
+  /** The number of backups in the folder after the latest backup. */
   kept: z.int(),
   /** When the last verified backup began. */
   lastAtMs: z.int().nullable(),
@@ -33,7 +36,7 @@ interface QuotaUse extends Required<QuotaSettings> {
   readonly largestOwnerBytes: number;
 }
 
-/** Lists the quotas of which at least 80 % are used. A quota of 0 is unknown. */
+/** Lists the quotas of which at least 80 % are used. A quota of 0 means that it is unknown, and is skipped. */
 export function nearlyUsedQuotas(use: QuotaUse) {
   const quotas = [
     { quota: 'total', usedBytes: use.ciphertextBytes, bytesMax: use.totalBytesMax },
@@ -43,14 +46,23 @@ export function nearlyUsedQuotas(use: QuotaUse) {
 }
 
 export const dayMs = 86_400_000;
-/** A group of validators, the key service or a storage node. They are numbered from 1. */
+/**
+ * A part of the network that can be down: a group of validators, the key service (`pkg`) or a storage node (`proxy`).
+ * Parts are numbered from 1.
+ */
 const part = z.strictObject({ kind: z.enum(['validator', 'pkg', 'proxy']), number: z.int() });
 export type NetworkPart = z.infer<typeof part>;
-/** Times in which the same parts were down, oldest first. Between two spans, the network or the app did not run. */
+/**
+ * The last day as a list of time spans, oldest first. Within a span, the same parts were `down`.
+ * A gap between two spans means that the network or the app was not running.
+ */
 export const daySpans = z.array(z.strictObject({ fromMs: z.int(), toMs: z.int(), down: z.array(part).max(200) })).max(5000);
 export type DaySpans = z.infer<typeof daySpans>;
 
-/** Adds what was seen at `nowMs`, and drops what is older than a day. A pause of more than `gapMs` stays a gap. */
+/**
+ * Records which parts are down at `nowMs`, and drops the spans that are older than a day.
+ * If the previous sample is more than `gapMs` old, the time since then stays a gap.
+ */
 export function withSample(spans: DaySpans, down: NetworkPart[], nowMs: number, gapMs: number): DaySpans {
   const kept = spans.filter(({ toMs }) => toMs > nowMs - dayMs && toMs <= nowMs).slice(-4999);
   const last = kept.at(-1);
@@ -66,7 +78,9 @@ export function gapsIn(spans: DaySpans): { fromMs: number; toMs: number }[] {
     .filter(({ fromMs, toMs }) => fromMs < toMs);
 }
 
-/** Adds up the rates of a day's equal intervals to a count for each hour. An hour without measurements is null. */
+/**
+ * Converts a day's rates per second, one for each of its equal intervals, to a count for each hour. An hour without measurements is null.
+ */
 export function countsByHour(perSecond: readonly (number | null)[]): (number | null)[] {
   const counts = new Array<number | null>(24).fill(null);
   for (const [index, rate] of perSecond.entries()) {

@@ -1,6 +1,7 @@
 /**
- * The operations that only the commands of version 1 need, because those commands print what the first release printed.
- * All steps of a version 1 trade use the same operations as version 2.
+ * Networks that began with version 1 of the trade protocol can still have trades of that version.
+ * Their commands must print what the first release printed, so this file declares the extra queries that supply that output (see
+ * operation.ts for the notation). The steps of such a trade use the same calls as version 2.
  */
 
 import { z } from 'zod';
@@ -32,9 +33,11 @@ const purchaseView = z.strictObject({
 export type PurchaseView = z.infer<typeof purchaseView>;
 
 export const version1Operations = {
-  /** Says whether an offer or a request belongs to version 1. Without an id, the answer is true only before the network's upgrade. */
+  /**
+   * Returns whether an offer or a request belongs to version 1. Without an id, returns true only if the network has not been upgraded yet.
+   */
   'version1.owns': noWindow.query(z.strictObject({ offerId: offerIdText.optional(), requestId: id32.optional() }), z.boolean()),
-  /** Says which versions a list command shows. */
+  /** Returns the protocol versions whose trades a list command should show. */
   'version1.listed': noWindow.query(nothing, z.strictObject({ version1: z.boolean(), version2: z.boolean() })),
   'version1.offers': noWindow.query(nothing, z.array(z.strictObject({ offerId: offerIdText, datasetId: id32, state: z.string() }))),
   'version1.purchases': noWindow.query(nothing, z.array(purchaseView)),

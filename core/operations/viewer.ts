@@ -1,6 +1,9 @@
 /**
- * The operations behind the viewer and `vouchsafe view` (docs/spec/viewer.md). None of them needs the network.
- * A place on the axis is a time in Unix milliseconds, which may have a fraction. A table without times counts its rows from 1.
+ * Declares the calls with which the app's viewer and `vouchsafe view` chart, list and export stored readings (docs/spec/viewer.md).
+ * The data to show, such as a dataset or a subscription, is called the subject.
+ * None of these calls needs the network. operation.ts explains the notation.
+ * A position on the axis is a time in Unix milliseconds, which may have a fraction.
+ * For a table without times, it is the row number, starting at 1.
  */
 import { z } from 'zod';
 import { COLUMNS_MAX } from '../dataset/table/constants.ts';
@@ -24,7 +27,10 @@ export const viewerSubject = z.discriminatedUnion('kind', [
   /** The feed's name, or the id of its listing. */
   z.strictObject({ kind: z.literal('feed'), id: shortName }),
   z.strictObject({ kind: z.literal('subscription'), id: z.string().max(66) }),
-  /** One machine of the fleet with this name. Without `machine`, the subject has the fleet's series, but no readings. */
+  /**
+   * `id` is the name of a fleet (many similar machines in one table), and `machine` selects one of its machines.
+   * Without `machine`, the subject has the fleet's series, but no readings.
+   */
   z.strictObject({ kind: z.literal('fleet'), id: shortName, machine: shortName.optional() }),
 ]);
 export type ViewerSubject = z.infer<typeof viewerSubject>;
@@ -32,9 +38,11 @@ export type ViewerSubject = z.infer<typeof viewerSubject>;
 const subjectRef = z.strictObject({ subject: viewerSubject });
 const AXIS_MAX = 1000 * secondsMax;
 const place = z.number().min(-AXIS_MAX).max(AXIS_MAX);
-/** The range holds `from`, but not `to`. Null sets no limit. Rows without a time belong only to the range without any limit. */
+/**
+ * A range of the axis, which includes `from` and excludes `to`. Null sets no limit. Rows without a time are included only if both are null.
+ */
 const rangeRef = subjectRef.extend({ from: place.nullable(), to: place.nullable() });
-/** The default is all series. */
+/** A range, and the series (columns) to read. The default is all series. */
 const tableRef = rangeRef.extend({ series: z.array(seriesName).max(COLUMNS_MAX).optional() });
 const range = z.strictObject({ from: z.number(), to: z.number() });
 /** Says which data could not be read, and is left out. */
@@ -55,7 +63,7 @@ export const viewerOutline = z.strictObject({
   axis: z.enum(['time', 'row']),
   /** The zone in which the owner has recorded the times. */
   zone: line(100).nullable(),
-  /** Holds all readings. Null if there are none. */
+  /** The range that contains all readings, or null if there are none. */
   extent: range.nullable(),
   series: z.array(viewerSeries),
 });
@@ -67,12 +75,15 @@ export const viewerStatistics = z.strictObject({
   least: figure,
   mean: figure,
   greatest: figure,
-  /** In percent of the readings that the sampling rate gives. Null without a steady rate. */
+  /** The percentage of the expected readings that are present. Null without a steady sampling rate. */
   coverage: figure,
 });
 export type ViewerStatistics = z.infer<typeof viewerStatistics>;
 
-/** One point for each step that has readings, at the first of them. A point with null marks a gap. */
+/**
+ * The chart data of one series. Each interval that has readings gives one point, at the time of its first reading.
+ * A point with null values marks a gap.
+ */
 export const viewerTrace = z.strictObject({
   id: seriesName,
   at: z.array(z.number()),
@@ -85,7 +96,7 @@ export const viewerTrace = z.strictObject({
 });
 export type ViewerTrace = z.infer<typeof viewerTrace>;
 
-/** Neighbouring periods with one state. */
+/** A run of consecutive periods of a feed that have the same state. */
 export const viewerPeriods = z.strictObject({
   startMs: z.int(),
   endMs: z.int(),
@@ -98,7 +109,7 @@ export const viewerPeriod = viewerPeriods.omit({ count: true }).extend({
   reason: localizedText.nullable(),
   /** The member's trades of this period, oldest first. A feed has one for each subscriber. */
   offerIds: z.array(offerIdText),
-  /** The reading that broke a promise, with `from` equal to `to`. For a gap, `value` and `bound` are null. */
+  /** The reading or the gap that broke the feed's promise. For a reading, `from` equals `to`. For a gap, `value` and `bound` are null. */
   cause: range.extend({ series: seriesName.nullable(), value: figure, bound: figure }).nullable(),
 });
 export type ViewerPeriod = z.infer<typeof viewerPeriod>;
@@ -110,21 +121,22 @@ const holder = operationsIn('vault', {
 export const viewerOperations = {
   'viewer.describe': holder.query(subjectRef, viewerOutline),
   /**
-   * Divides the range into at most about `buckets` steps, which begin at the multiples of `step`.
-   * While much data is summarised for the first time, `progress` is a fraction and `series` is empty. The caller then asks again.
+   * Returns chart data. The range is divided into at most about `buckets` intervals, which begin at the multiples of `step`. While a large
+   * table is being summarised for the first time, `progress` is a fraction and `series` is empty, and the caller must ask again.
    */
   'viewer.read': holder.query(
     rangeRef.extend({ series: z.array(seriesName).max(SERIES_READ_MAX), buckets: z.int().min(1).max(BUCKETS_MAX) }),
     z.strictObject({ step: z.number(), series: z.array(viewerTrace), progress: figure, warnings }),
   ),
-  /** A row begins with its time in ISO 8601, if the axis is the time. The series follow. */
+  /** Returns a page of rows. Each row has its time in ISO 8601, if the table has times, and then one cell for each series. */
   'viewer.rows': holder.query(
     tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX) }),
     z.strictObject({ totalRows: z.int(), rows: z.array(z.array(line(CELL_LENGTH_MAX))), warnings }),
   ),
   /**
-   * Oldest first. Many periods are joined. `isComplete` is false while a feed checks old periods against new conditions.
-   * A machine of a fleet and its subscriptions also have `findings`: the latest {@link FINDINGS_MAX} of the range, oldest first.
+   * Returns the states of the periods, oldest first. If there are many, neighbours are merged.
+   * `isComplete` is false while a feed checks old periods against new conditions.
+   * A fleet's machine and its subscriptions also have `findings`: the latest {@link FINDINGS_MAX} problems in the range, oldest first.
    */
   'viewer.periods': holder.query(
     rangeRef,

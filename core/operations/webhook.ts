@@ -1,4 +1,8 @@
-/** The webhook to which a program posts each change of health (docs/operate/monitor.md). No response holds its URL, which is a secret. */
+/**
+ * A member's or an operator's program can post to a webhook whenever its health changes, for example when data stops flowing
+ * (docs/operate/monitor.md). This file declares the calls that show, set, test and remove that webhook (see operation.ts for the notation).
+ * The webhook's URL is a secret, so responses contain only its host.
+ */
 import { z } from 'zod';
 import { delegate, operator } from './operation.ts';
 import { errorView, line, nothing } from './shapes.ts';
@@ -13,7 +17,7 @@ export const webhookView = z.strictObject({
 });
 export type WebhookView = z.infer<typeof webhookView>;
 
-/** `set` needs the URL. It sends a test first, and keeps the earlier webhook if that fails. */
+/** A change to the webhook. The action `set` needs `url`. It sends a test message first, and keeps the earlier webhook if that fails. */
 export const webhookChange = z.strictObject({ action: z.enum(['set', 'test', 'remove']), url: z.string().max(4096).optional() });
 export type WebhookChange = z.infer<typeof webhookChange>;
 

@@ -1,4 +1,7 @@
-/** The file with which an auditor reads a closed network (docs/spec/chain-access.md). */
+/**
+ * Writes and parses an auditor's access file (docs/spec/chain-access.md). In a closed network, outsiders cannot read the chain, so the
+ * operator gives an auditor this file. It holds the auditor's secret key, and the network file that lists the network's services.
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -1,4 +1,7 @@
-/** Tells from its spelling whether a partner elsewhere can reach a network's address. No name is looked up. */
+/**
+ * Warns if a network's address is a loopback or private address, which a partner in another company cannot reach.
+ * The check uses only the text of the host name or IP address, and makes no DNS lookup.
+ */
 import { isDialable, urlHost } from '../base/hosts.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 
@@ -10,7 +13,7 @@ const privateIpv6 = /^\[(?:f[cd][0-9a-f]{2}|fe[89ab][0-9a-f]):/;
 /** A name without a dot, or with an ending that only local name servers know. */
 const privateName = /^[^.[]+$|\.(?:local|internal|lan|home|corp|home\.arpa|localdomain)$/;
 
-/** Returns null for a public host, and for text that is no host. */
+/** Returns a warning for a loopback or private host. Returns null for a public host, and for text that is not a valid host. */
 export function hostWarning(host: string): Sentence | null {
   if (!isDialable(host)) return null;
   const name = canonicalHost(host);
@@ -30,6 +33,6 @@ function canonicalHost(host: string): string {
   const name = new URL(`https://${urlHost(host)}`).hostname.replace(/\.$/, '');
   const [, high, low] = /^\[::ffff:([0-9a-f]+):([0-9a-f]+)\]$/.exec(name) ?? [];
   if (high === undefined || low === undefined) return name;
-  // An IPv4 address in IPv6 notation. URLs spell a number as that address.
+  // Convert an IPv4-mapped IPv6 address to dotted form. The URL parser does that for a host that is written as one hexadecimal number.
   return new URL(`https://0x${high}${low.padStart(4, '0')}`).hostname;
 }

@@ -1,4 +1,8 @@
-/** The HTTP bodies about admissions (docs/spec/admissions.md), and the errors that their answers mean. */
+/**
+ * The HTTP bodies and errors for admissions (docs/spec/admissions.md).
+ * An admission is a single-use secret in an invitation, with which the operator approves a new member in advance.
+ * The operator registers or withdraws it at its authority, the service that admits members. The newcomer then redeems it there.
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -9,14 +13,14 @@ import { applicantSchema } from './pkg-messages.ts';
 const version = z.literal(3);
 const wei = z.string().regex(/^(0|[1-9][0-9]{0,35})$/);
 
-/** `POST /v3/admissions`, signed by the operator. `key` is the public half of the secret. */
+/** `POST /v3/admissions`, signed by the operator. `key` is the public key of the admission's secret. */
 export const newAdmissionSchema = z.strictObject({
   version,
   key: hexOfLength(32),
   invitee: statedName,
   startingCoins: wei,
   days: z.int().min(1).max(ADMISSION_DAYS_MAX),
-  /** The code of the network file in the invitation. A later file can have another. */
+  /** The code by which the newcomer verifies the network file in the invitation. A later network file can have a different code. */
   networkCode: z.string().max(40),
 });
 export type NewAdmission = Omit<z.infer<typeof newAdmissionSchema>, 'version'>;
@@ -53,7 +57,7 @@ export const admissionUseRequestSchema = z.strictObject({
   signature: hexOfLength(64),
 });
 
-/** `decided`: the operator has refused or revoked the application. */
+/** The reasons why an admission is not accepted. `decided` means that the operator has already refused or revoked the application. */
 export const admissionRefusals = ['used', 'expired', 'withdrawn', 'cancelled', 'unknown', 'decided'] as const;
 type AdmissionRefusal = (typeof admissionRefusals)[number];
 export const admissionOutcomeSchema = z.object({ outcome: z.enum(['admitted', ...admissionRefusals]) });

@@ -1,6 +1,8 @@
 /**
- * Proves that an applicant holds an admission, without sending its secret (docs/spec/admissions.md).
- * The signature names the network, the authority and the applicant, so a copy of it admits nobody else, and nowhere else.
+ * Lets a newcomer prove that it holds an admission, the operator's advance approval that came with its invitation
+ * (docs/spec/admissions.md). The admission's secret is a private key, so the newcomer sends a signature instead of the secret.
+ * The signature covers the network, the authority that admits members, and the applicant.
+ * A copy of it therefore admits nobody else, and works nowhere else.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
@@ -9,7 +11,7 @@ import type { Admission } from './admission.ts';
 import type { Network } from './network-file.ts';
 
 export interface AdmissionProof {
-  /** The public half of the admission's secret. */
+  /** The public key of the admission's secret. */
   readonly key: Hex;
   readonly signature: Hex;
 }

@@ -1,6 +1,7 @@
 /**
- * An admission is an operator's approval in advance (docs/spec/admissions.md). It is a secret, so it must not reach a log or a window.
- * Its holder proves that it has the secret (admission-proof.ts). The authority knows only the public key.
+ * Defines the admission and the other optional fields of an invitation file. An admission is the operator's advance approval of a new
+ * member (docs/spec/admissions.md). It contains a secret, so it must never reach a log or the app's window. The newcomer proves that it has
+ * the secret (admission-proof.ts) to the authority, the service that admits members, which knows only the public key.
  */
 import { z } from 'zod';
 import { isVisibleName } from '../base/names.ts';
@@ -16,7 +17,7 @@ export const admissionSchema = z.object({
   secret: hexOfLength(32),
   /** The account of the inviting company's authority. */
   authority: hexOfLength(20),
-  /** Only for display. The authority's own record decides. */
+  /** Only for display. The expiry that counts is the one that the authority has stored. */
   expiresAtMs: z.int().min(0).max(8.64e15),
 });
 export type Admission = z.infer<typeof admissionSchema>;

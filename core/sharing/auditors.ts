@@ -1,4 +1,8 @@
-/** The messages with which an operator lists the chain's readers, and manages the auditors (docs/spec/chain-access.md). */
+/**
+ * The HTTP bodies with which an operator manages who can read the chain of a closed network (docs/spec/chain-access.md).
+ * Such a chain is open only to members, services and auditors.
+ * The operator can add an auditor for a limited number of days, remove one, and list the readers.
+ */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { statedName } from './admission.ts';
@@ -18,7 +22,7 @@ export const auditorRemovalSchema = z.strictObject({ version: z.literal(3), audi
 
 export const chainReadersSchema = z.object({
   auditors: z.array(auditorSchema),
-  /** The approved members who have never fetched a token from this node. */
+  /** The approved members who have never fetched an access token for the chain from this node. */
   withoutToken: z.array(z.strictObject({ applicationId: hexOfLength(16), name: z.string(), contact: z.string() })),
 });
 export type ChainReaders = z.infer<typeof chainReadersSchema>;

@@ -1,4 +1,8 @@
-/** The records and messages of a ceremony, in which members make the network's proving keys (docs/spec/proving.md). */
+/**
+ * The records and messages of a ceremony, in which members together make the keys that create and check the network's zero-knowledge
+ * proofs. The members take turns to contribute randomness, and one authority, the host, keeps the files.
+ * Phase 1 produces the general Powers of Tau file, and phase 2 a proving key for each circuit (docs/spec/proving.md).
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../base/bytes.ts';

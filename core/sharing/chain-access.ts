@@ -1,4 +1,8 @@
-/** The formats and rules of a closed network, whose chain only members read (docs/spec/chain-access.md). */
+/**
+ * The formats and rules of a closed network, whose chain is not public. To read such a chain, a client sends a short-lived signed token,
+ * which a node checks. This file creates and checks these tokens, signs the network file that an authority serves, and decides whether a
+ * network can be closed (docs/spec/chain-access.md).
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
@@ -10,7 +14,7 @@ import { nodeUrls } from './nodes/urls.ts';
 
 const TOKEN_INTERVAL_SECONDS = 300;
 export const TOKEN_MS_MAX = 2 * TOKEN_INTERVAL_SECONDS * 1000;
-/** A revoked member reads this long: 7 days for a sale, and 30 to fetch the data. */
+/** How long a revoked member may still read the chain: 7 days to finish a sale, and 30 more to fetch its data. */
 export const REVOKED_ACCESS_MS = 37 * 24 * 3600_000;
 
 export const chainTokenPath = '/v3/chain-tokens';
@@ -18,13 +22,19 @@ export const chainTokenSchema = z.object({ version: z.literal(3), token: z.strin
 
 const tokenMessage = (expiry: string) => utf8(`vouchsafe:chain-token:1\n${expiry}`);
 
-/** Ed25519 is deterministic, so all readers of one interval get the same token. */
+/**
+ * Creates a token, which is an expiry time with the issuer's signature.
+ * Ed25519 is deterministic, so all readers get the same token within one five-minute interval.
+ */
 export function chainToken(issuer: RequestKey, nowMs: number): string {
   const expiry = String((Math.floor(nowMs / 1000 / TOKEN_INTERVAL_SECONDS) + 2) * TOKEN_INTERVAL_SECONDS);
   return `${expiry}.${toHex(signWithRequestKey(issuer, tokenMessage(expiry)))}`;
 }
 
-/** Checks only the time. A token from a clock that was set ahead must not outlive the others. */
+/**
+ * Checks a token's expiry, but not its signature.
+ * An expiry too far in the future is refused too, so that a token that was issued with a fast clock does not outlive the others.
+ */
 export function isTokenCurrent(token: string, nowMs: number): boolean {
   const leftMs = 1000 * Number.parseInt(token, 10) - nowMs;
   return leftMs > 0 && leftMs <= TOKEN_MS_MAX;
@@ -36,12 +46,15 @@ export function isTokenOf(issuer: Hex, token: string): boolean {
   return isHex(signature) && verifyRequestSignature(fromHex(issuer), tokenMessage(expiry), fromHex(signature));
 }
 
-/** The value of `WWW-Authenticate`. The client signs with this time, so a wrong clock does not lock it out. */
+/**
+ * Returns the `WWW-Authenticate` header with which a node asks for a token. It carries the node's time.
+ * The client signs with that time, so a wrong clock does not lock the client out.
+ */
 export function tokenChallenge(nowMs: number): string {
   return `Bearer now="${Math.floor(nowMs)}"`;
 }
 
-/** Returns undefined if the header is no challenge of a node. */
+/** Reads the node's time from a {@link tokenChallenge} header. Returns undefined for any other header. */
 export function challengeTimeMs(header: string | undefined): number | undefined {
   const digits = /^Bearer now="(\d{1,15})"$/.exec(header ?? '')?.[1];
   return digits === undefined ? undefined : Number(digits);
@@ -57,7 +70,7 @@ export type ServedNetwork = z.infer<typeof servedNetworkSchema>;
 
 const servedMessage = (file: string) => utf8(`vouchsafe:served-network:1\n${networkFileHash(file)}`);
 
-/** An authority's word that it uses this network file. */
+/** Returns the network file with a signature by which the authority confirms that it uses this file. */
 export function servedNetwork(authority: RequestKey, file: string): ServedNetwork {
   return { version: 3, file, signature: toHex(signWithRequestKey(authority, servedMessage(file))) };
 }
@@ -71,7 +84,10 @@ export function nodeEndpoints({ nodes = [] }: Pick<Network, 'nodes'>): string[] 
   return nodes.map(({ url }) => nodeUrls(url).chain);
 }
 
-/** Returns what the closing changes in the network file. Only a node can check tokens, so the other endpoints go. */
+/**
+ * Returns the fields of the network file that change when the network is closed.
+ * Only a listed node can check tokens, so all other chain endpoints are removed.
+ */
 export function closingChange(network: Network): { closed: true; chain: Network['chain'] } {
   const rpcUrls = network.chain.rpcUrls.filter((url) => nodeEndpoints(network).includes(url));
   return { closed: true, chain: { ...network.chain, rpcUrls } };

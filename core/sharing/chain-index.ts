@@ -1,4 +1,8 @@
-/** The types of the index of the chain (docs/spec/chain-index.md). `core/adapters/chain/index` implements the index. */
+/**
+ * The chain index is a local database of the requests, offers, payments and events on the chain, which a program queries instead of
+ * scanning blocks. This file declares its rows, filters and status.
+ * `core/adapters/chain/index` implements the index (docs/spec/chain-index.md).
+ */
 import type { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { TradePayment } from './settlement.ts';
@@ -10,7 +14,7 @@ export interface IndexedEvent extends TimelineEntry {
   readonly atSeconds: number;
 }
 
-/** A request of version 2, with the place and time of its publication. */
+/** A request of protocol version 2, with the block and time of its publication. */
 export interface IndexedRequest extends TradeRequest, Pick<IndexedEvent, 'blockNumber' | 'atSeconds'> {
   /** The requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
   readonly words: string;
@@ -58,8 +62,9 @@ export interface PaymentFilter {
 
 export interface EventFilter {
   /**
-   * Accounts, and the ids of requests, datasets and offers. An offer's events also concern its request, its dataset and both parties.
-   * A request's publication also concerns the owners who answered it, and a dataset's record the buyers to whom it was offered.
+   * Matches the events that concern one of these accounts, requests, datasets or offers. An offer's events also concern its request, its
+   * dataset and both parties. A request's publication also concerns the owners who answered it, and a dataset's record also concerns the
+   * buyers to whom the dataset was offered.
    */
   readonly about: readonly (Hex | bigint)[];
   readonly names?: readonly string[] | undefined;
@@ -77,7 +82,7 @@ export interface Found<Item> {
   readonly total: number;
 }
 
-/** What the new blocks concern. The sets cover versions 1 and 2. */
+/** The items that newly indexed blocks have affected. The sets cover protocol versions 1 and 2. */
 export interface ChainChanges {
   readonly block: number;
   /** True after the index was built, or the chain went back. Anything may have changed, and the other fields are empty. */
@@ -86,7 +91,7 @@ export interface ChainChanges {
   readonly authorities: boolean;
   readonly requests: ReadonlySet<Hex>;
   readonly offers: ReadonlySet<bigint>;
-  /** The same offers, under each of the `requests`. */
+  /** The ids in `offers`, grouped by their request. */
   readonly offersByRequest: ReadonlyMap<Hex, readonly bigint[]>;
   readonly datasets: ReadonlySet<Hex>;
   readonly accounts: ReadonlySet<Hex>;
@@ -99,11 +104,14 @@ export interface IndexStatus {
   readonly blockSeconds: number | null;
   /** When the index last matched the chain, in Unix milliseconds. Null while the index is being built. */
   readonly checkedAtMs: number | null;
-  /** False until the index has caught up, after it has failed to, and while a reader uses it without waiting any longer. */
+  /**
+   * Whether the index is up to date. False before the first catch-up with the chain, after a failed catch-up, and while a reader that has
+   * stopped waiting for a catch-up uses the index.
+   */
   readonly isCurrent: boolean;
   /** Why the last catch-up failed. */
   readonly trouble: 'busy' | 'offline' | null;
-  /** The error of that catch-up. Null once a later one has read blocks. */
+  /** The error of the failed catch-up. It is reset to null once a later catch-up has read blocks. */
   readonly failure: AppError | null;
   /** When this process last read the chain with success. Unlike `checkedAtMs`, it does not outlast a restart. */
   readonly answeredAtMs: number | null;

@@ -1,4 +1,7 @@
-/** The port for reading the chain. It reads only final blocks. `core/adapters/chain` implements it. */
+/**
+ * The interface for reading members' accounts (pseudonyms), dataset records and version 1 offers from the smart contracts.
+ * Only final blocks are read. `core/adapters/chain` implements the interface.
+ */
 import type { Hex } from '../base/bytes.ts';
 
 /** Roles of an enrolled pseudonym, as bits (docs/spec/formats-contracts.md). */
@@ -71,7 +74,10 @@ export interface ChainOffer {
   readonly consumer: Hex;
 }
 
-/** The grant of an offer in `SharingMarket`. */
+/**
+ * The grant of an offer in `SharingMarket`: the owner's permission for the storage nodes (proxies) to re-encrypt the dataset's key for the
+ * buyer.
+ */
 export interface ChainGrant {
   readonly grantHash: Hex;
   /** The number of proxies needed to re-encrypt (t). */

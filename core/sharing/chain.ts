@@ -1,6 +1,6 @@
 /**
- * The port for sending transactions. Signing and sending are separate, so callers can store a signed transaction before they send it.
- * The adapter uses plain Ethereum JSON-RPC and works with any EVM chain.
+ * The interface for sending transactions, and the types of contract calls. Signing and sending are separate, so callers can store a signed
+ * transaction before they send it. The implementation uses plain Ethereum JSON-RPC, and works with any EVM chain.
  */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -13,7 +13,7 @@ export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'g
 export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
   /** Absent in a network of version 1. */
   readonly tradeMarket?: Hex;
-  /** A network that began with version 1 has this contract only after its PKG is split into several authorities. */
+  /** A network that began with version 1 has this contract only after its single key service (PKG) is split into several authorities. */
   readonly authorities?: Hex;
   /** The `DataRecords` contract that the network used before its PKG was split. */
   readonly earlierRecords?: Hex;
@@ -101,8 +101,8 @@ export const REPLACEMENTS_MAX = 3;
 /** Signs and sends transactions. */
 export interface TransactionSender {
   /**
-   * Returns the account's next nonce, counting pending transactions.
-   * @param stored the account's transactions in the outbox, by nonce. On a verified chain only these count, and they are sent again.
+   * Returns the account's next nonce, counting pending transactions. @param stored the account's unfinished transactions that this program
+   * has stored, sorted by nonce. If the program verifies the chain itself, only these count as pending, and they are sent again.
    */
   nextNonce(account: Hex, stored?: readonly SignedTransaction[]): Promise<number>;
   /**

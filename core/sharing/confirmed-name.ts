@@ -1,4 +1,8 @@
-/** A confirmed name says which company holds a pseudonym. This file signs and checks its entry (docs/spec/names.md). */
+/**
+ * Members appear on the chain under pseudonyms. A confirmed name is a public statement of which company holds a pseudonym.
+ * It is valid if the pseudonym itself and a majority of the network's authorities have signed it.
+ * This file creates and checks those signatures (docs/spec/names.md).
+ */
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -49,7 +53,10 @@ export function currentSignatures(network: NameNetwork, entry: NameEntry): Hex[]
   return orderedSignatures(nameDigest(network, entry), [...new Set(entry.signatures)], accounts);
 }
 
-/** Returns the entry with only its current signatures, or null if it lacks the consent or a majority (N5). */
+/**
+ * Returns the entry with only the signatures of current authorities.
+ * Returns null unless the pseudonym and a majority of those authorities have signed it (rule N5).
+ */
 export function validEntry(network: NameNetwork, entry: NameEntry): NameEntry | null {
   if (network.authorities === undefined || !hasConsent(network, entry)) return null;
   const signatures = currentSignatures(network, entry);

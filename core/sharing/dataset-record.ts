@@ -1,4 +1,7 @@
-/** The record that an owner's home directory stores for each dataset. */
+/**
+ * The record that an owner's home stores for each dataset. Publishing takes a dataset through several states, from `imported` to `ready`,
+ * and the steps add their results to this record. dataset-workflow.ts runs the steps.
+ */
 import { z } from 'zod';
 import { documentFamily } from './documents.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
@@ -26,11 +29,16 @@ const facts = z.strictObject({
   seed: hexOfLength(32),
   keywords: z.array(cutText),
   createdAtMs: z.int(),
-  /** Set if the user has put the dataset away. */
+  /** Set if the user has archived the dataset. */
   archived: z.literal(true).exactOptional(),
-  /** Set for a period of a feed. Lists and the matcher leave such a dataset out. */
+  /**
+   * Set if the dataset holds one period of a feed, such as one hour of a machine's readings.
+   * Such a dataset is not shown in lists, and is not matched against requests.
+   */
   ofFeed: z.literal(true).exactOptional(),
-  /** Set from the start if the dataset belongs to a sealed listing. */
+  /**
+   * Set from the start if the dataset is shared sealed, that is, with a second encryption that only the owner and its partners can remove.
+   */
   sealed: sealPurposeSchema.exactOptional(),
 });
 /** `manifestHash` is set only for a dataset that is about to be sealed. */

@@ -1,6 +1,7 @@
 /**
- * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key.
- * The first two steps work offline.
+ * Publishes an owner's dataset, so that it can be offered (paper sections 6.4 and 6.5).
+ * The steps are: compute the commitment (a hash of all readings), encrypt the data, upload it to the storage nodes (proxies), record it on
+ * the chain, and fetch the dataset's private key from the key service (PKG). The first two steps work offline.
  * Invariants: the workflow encrypts exactly the data from which it computed the commitment. Each attempt to encrypt uses a fresh key.
  * A recorded header never changes.
  */
@@ -33,9 +34,14 @@ import { bring, type Machine } from './workflow.ts';
 
 /** The file operations that the workflow needs. */
 export interface DatasetFiles {
-  /** Computes the commitment to the imported data. Returns its root, and the length and the manifest's hash of the payload. */
+  /**
+   * Computes the commitment to the imported data. Returns its root hash, the length of the payload, and the hash of the payload's manifest.
+   */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number; manifestHash: Hex }>;
-  /** Encrypts the payload, and seals it first with `seal`. Replaces any file left by an earlier attempt. */
+  /**
+   * Encrypts the payload. If `seal` is given, the payload first gets an inner encryption that the network's operators cannot remove.
+   * Replaces any file left by an earlier attempt.
+   */
   encrypt(
     work: DatasetWork & { readonly seal?: Sealing | undefined },
     key: Uint8Array,
@@ -63,7 +69,10 @@ export interface DatasetPorts {
 
 /** The number of plaintext bytes per encrypted chunk. */
 const CHUNK_BYTES = 64 * 1024;
-/** A second upload uses the time in which a proxy checks and stores a chunk. More would only share the same line. */
+/**
+ * With two uploads at once, one can send while the other's proxy checks and stores a chunk.
+ * More uploads would only compete for the same bandwidth.
+ */
 const UPLOADS_AT_ONCE = 2;
 
 /** Returns the identity under which a dataset is encrypted. */
@@ -72,9 +81,9 @@ export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 
 }
 
 /**
- * Decodes the context of an encrypted dataset.
- * The context holds public details of the dataset, and the dataset's header is valid only with these details.
- * If the dataset was encrypted before the split, the context contains the address of the old `DataRecords` contract.
+ * Decodes the context of an encrypted dataset. The context holds public details of the dataset, and the dataset's header is valid only with
+ * these details. If the dataset was encrypted before the PKG was split into several authorities, the context contains the address of the
+ * old `DataRecords` contract.
  */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
   return decodeSourceContext(fromHex(context));
@@ -163,7 +172,7 @@ async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>):
       sent[position] = bytes;
       transfer.onProgress?.(Math.floor(sent.reduce((sum, each) => sum + each) / clients.length), file.bytes);
     };
-    // The header goes first, so a proxy that does not answer takes no turn from the others.
+    // Send the header before entering the queue, so that an unreachable proxy does not occupy an upload slot.
     await proxy.putHeader(work.headerHash, header, context, signal);
     await queue(() => proxy.uploadCiphertext({ ...file, signal, onProgress }));
   };

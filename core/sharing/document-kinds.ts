@@ -1,7 +1,9 @@
 /**
- * Lists every kind of document that a home stores, and says what becomes of it. A key is a document's name, or with a final hyphen
- * the prefix of a family of documents. docs/spec/documents.md is generated from this file and its comments.
- * Each kind's schema stands beside the code that uses it (see documents.ts), so a command loads only the schemas that it needs.
+ * A home stores its state as named JSON documents. This file lists every kind of document, and says what happens to it when a member is
+ * restored from the recovery phrase, when the network is restored from a backup, and when a related record is deleted. A key is a
+ * document's name. A key that ends in a hyphen is the prefix of a family of documents, one for each id.
+ * docs/spec/documents.md is generated from this file and its comments. Each kind's schema is declared beside the code that uses it (see
+ * documents.ts), so a command loads only the schemas that it needs. docs/manual/glossary.md explains the terms.
  */
 
 interface Decisions {
@@ -11,18 +13,22 @@ interface Decisions {
    */
   readonly afterPhrase: 'rebuilt' | 'made-again' | 'lost';
   /**
-   * After a restore of the network, a document is `kept`, `removed`, or `stepped-back` to what the restored chain has.
+   * When the network is restored from a backup, the chain can lose blocks, and the home reconciles its documents with it.
+   * A document is then `kept`, `removed`, or `stepped-back` to what the restored chain has.
    * The reconciliation itself writes the documents that are `rewritten`.
    */
   readonly afterNetwork: 'kept' | 'removed' | 'stepped-back' | 'rewritten';
-  /** A finished delivery moves these documents into the archive. The `record` moves last, so it marks an unfinished move. */
+  /**
+   * These documents move into the archive when the purchase of a feed's period has finished.
+   * The `record` moves last, so a record that is still there shows that the move is unfinished.
+   */
   readonly inArchive?: 'record' | 'detail';
   /** Feeds add such documents with each period, so only a limited number of them stay in memory. */
   readonly isNumerous?: true;
 }
 
 interface Dependent {
-  /** The family of the record that it depends on. To be removed with that record, it must have the same id. */
+  /** The family of the parent record. A document is removed with its parent only if both have the same id. */
   readonly belongsTo: 'dataset-' | 'bought-' | 'feed-' | 'listing-';
   /** What happens when that record is removed. A dataset is unused if it has no offer, part or copy that outlasts it. */
   readonly whenDeleted: 'removed' | 'removed-if-unused' | 'kept';
@@ -46,11 +52,11 @@ export const memberKinds = {
   'role-request': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** When the next enrolment must be renewed. */
   'next-renewal': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
-  /** How many pseudonyms each authority has been told of. */
+  /** How many pseudonyms have been reported to each authority. */
   'pseudonyms-reported': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
-  /** How many delegates each authority has been told of. */
+  /** How many delegates have been reported to each authority. */
   'delegates-reported': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
-  /** The member's delegates. */
+  /** The member's delegates: homes on unattended computers that each hold one of its pseudonyms. */
   delegates: { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** In a delegate's home, the member's earlier accounts. */
   predecessors: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -72,7 +78,7 @@ export const memberKinds = {
   'network-pins': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
   /** What the home has verified of the chain. Operators and services have it too. */
   'chain-trust': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
-  /** The blocks and nonces on which the documents rely, and a loss of blocks. */
+  /** The blocks and nonces on which the documents rely, and whether the chain has lost blocks. */
   'chain-memory': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
   /** The chain node that has taken over from a failed one. Operators have it too. */
   'chain-failover': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
@@ -92,11 +98,11 @@ export const memberKinds = {
   'keys-seen': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
 
   // Background work
-  /** An unfinished job of the agenda, with the user's decisions. */
+  /** An unfinished background job, with the user's decisions. */
   'job-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
   /** A share or listing that waits for the network, with what the owner has agreed to. */
   'queued-sale-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** The troubles that the user has been told of. */
+  /** The problems of which the user has been notified. */
   health: { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The webhook, and the messages that wait for it. Authorities have it too. */
   webhook: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -112,7 +118,7 @@ export const memberKinds = {
   'lineage-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** A dataset's terms of use. Its parts inherit them. */
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
-  /** The previews of a dataset that have left the home. Later previews of the same readings count them. */
+  /** The previews of a dataset that have been sent to others. Later previews of the same readings take them into account. */
   'preview-sent-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** The version 2 copy of a version 1 dataset. */
   'renewed-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept' },
@@ -146,7 +152,7 @@ export const memberKinds = {
   'listing-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
   /** The preview of a listing, until a later version replaces it. */
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** What has left under each share of a listing. It outlasts the sales that a restored network loses. */
+  /** What has been sent under each share of a listing. It is kept even if a restored network loses the sales. */
   'delivered-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
   'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -190,7 +196,7 @@ export const memberKinds = {
   'subscribed-version-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** A fleet's template, table and machines. */
   'fleet-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** A customer's invitation to a fleet: its key, who has bound it, and its machines. Inviting again finds a first invitation. */
+  /** A customer's invitation to a fleet: its key, who has accepted it, and its machines. Inviting again finds a first invitation. */
   'customer-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a share. */
   'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -214,7 +220,10 @@ export const memberKinds = {
   'overlap-accepted-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'removed' },
 } as const satisfies Record<string, MemberKind>;
 
-/** Says which home has each kind. Operators and services have no recovery phrase, and a network's backup restores their homes whole. */
+/**
+ * The documents of operators and services, each with the type of home that stores it.
+ * They need no restore rules, because these homes have no recovery phrase, and a network's backup restores them whole.
+ */
 export const serviceKinds = {
   /** The operator's keys. */
   operator: 'operator',
@@ -281,7 +290,7 @@ export const serviceKinds = {
   'ceremony-proposals': 'authority',
   /** The node's own contributions to ceremonies. */
   'ceremony-contributions': 'authority',
-  /** The findings that the webhook has been told of. */
+  /** The findings that have been sent to the webhook. */
   'announced-findings': 'authority',
 
   /** The storage node's keys. */
@@ -307,7 +316,10 @@ export const serviceKinds = {
 export type MemberKindName = keyof typeof memberKinds;
 export type KindName = MemberKindName | keyof typeof serviceKinds;
 
-/** The kinds for which `decision` was made. A table with these keys does not compile until it handles a new kind. */
+/**
+ * The names of the kinds whose rules match `Decision`.
+ * A table that is keyed by this type fails to compile until it handles every such kind, including a new one.
+ */
 export type KindsWith<Decision> = { [Name in MemberKindName]: (typeof memberKinds)[Name] extends Decision ? Name : never }[MemberKindName];
 
 /** Returns the kind of a document, or undefined if its name is not declared. */

@@ -1,6 +1,7 @@
 /**
- * The port through which workflows store their records. A home implements it with encrypted files.
- * {@link singleDocument} and {@link documentFamily} give a kind from document-kinds.ts its schema, so no caller pairs the two by hand.
+ * The interface through which workflows store their state as named JSON documents.
+ * A home implements it with encrypted files. {@link singleDocument} and {@link documentFamily} bind a name from document-kinds.ts to its
+ * schema once, so that no caller can pair a name with the wrong schema.
  */
 import type { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -46,7 +47,7 @@ export interface Documents {
   list(prefix: string): Promise<string[]>;
 }
 
-/** Reads no content, so a damaged document counts too. An archived one does not. */
+/** Whether the document exists. Its content is not read, so a damaged document counts as existing. An archived document does not count. */
 export async function hasDocument(documents: Pick<Documents, 'list'>, { name }: Pick<StoredDocument, 'name'>): Promise<boolean> {
   return (await documents.list(name)).includes(name);
 }
@@ -69,7 +70,10 @@ export async function loadAll<Schema extends z.ZodType>(documents: Documents, fa
   return all;
 }
 
-/** Removes a record and the documents that go with it. The record goes last, so a caller that finds it after a crash repeats all. */
+/**
+ * Removes a record and the documents that depend on it.
+ * The record is removed last, so after a crash the caller still finds the record, and repeats the whole removal.
+ */
 export async function removeRecord(documents: Documents, { name }: StoredDocument, { isUnused = false } = {}): Promise<void> {
   const family = kindOf(name) as Prefix;
   const dependents = memberKindsWhere(
@@ -80,20 +84,23 @@ export async function removeRecord(documents: Documents, { name }: StoredDocumen
   );
   for (const prefix of dependents) {
     const dependent = { name: prefix + name.slice(family.length) };
-    // A needless removal would drop the cached list of the dependent's family.
+    // Check first, because even the removal of a missing document would discard the cached list of its family.
     if (await hasDocument(documents, dependent)) await documents.remove(dependent);
   }
   await documents.remove({ name });
 }
 
-/** Reads records for lists. An unreadable record is reported and skipped, so it hides no other. */
+/** Reads records for lists. An unreadable record is reported and skipped, so that one damaged file does not make the whole list fail. */
 export interface RecordReader {
   record<Schema extends z.ZodType>(document: StoredDocument<Schema>): Promise<z.output<Schema> | undefined>;
   /** Loads a family, or only its documents with these `names`. The result is the same array until one of them changes. Do not change it. */
   records<Schema extends z.ZodType>(family: DocumentFamily<Schema>, names?: readonly string[]): Promise<z.output<Schema>[]>;
 }
 
-/** The records of each list of names, by schema. */
+/**
+ * Caches loaded records by the array of their names, and then by schema.
+ * The store returns a new array after any change, so a stale entry is never found.
+ */
 const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
 
 export function recordReader(documents: Documents, onUnreadable: (error: AppError) => void): RecordReader {

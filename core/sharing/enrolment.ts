@@ -1,7 +1,7 @@
 /**
- * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member.
- * To get an enrolment, an applicant proves that they hold the pseudonym's key. This proof is called a proof of possession.
- * The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/spec/formats-contracts.md).
+ * An enrolment is a signed statement by the network's key service (PKG) that a pseudonym (a chain account), with its keys and roles,
+ * belongs to a known member. To get an enrolment, an applicant proves that they hold the pseudonym's key. This proof is called a proof of
+ * possession. The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/spec/formats-contracts.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';

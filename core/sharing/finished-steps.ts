@@ -1,6 +1,7 @@
 /**
- * Remembers the outbox's latest finished steps in one document. A step that is repeated after a crash then gets its first result.
- * A forgotten step cannot take effect twice either, because workflows read the chain before they send, and contracts refuse a repeat.
+ * The outbox sends each transaction as a named step of a workflow. This file remembers the results of the latest finished steps in one
+ * document, so a step that is repeated after a crash gets its first result. Older steps are forgotten. They cannot take effect twice
+ * either, because workflows read the chain before they send, and contracts refuse a repeat.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -38,12 +39,13 @@ export class FinishedSteps {
     try {
       return (await this.#documents.load(document)) ?? [];
     } catch (error) {
-      // Forgetting is safe, but a damaged document that stays would stop every transaction.
+      // Treat a damaged document as empty. Forgetting steps is safe, whereas throwing here would block every transaction.
       if (isDamage(error)) return [];
       throw error;
     }
   }
 
+  /** Forgets every step for which `isKept` returns false. */
   keep(isKept: (step: FinishedStep) => Promise<boolean>): Promise<void> {
     return this.#mutex(async () => {
       const kept = [];

@@ -1,4 +1,8 @@
-/** The files with which a newcomer can join: a network file, and the invitations to the network, to a share and to a fleet. */
+/**
+ * A newcomer can join a network with any of four files: the plain network file, an invitation to the network, an invitation to receive
+ * shared data, or an invitation to supply a maker's fleet.
+ * This file recognises and parses all four, and writes the invitation to the network.
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { tryParseJson } from '../base/json.ts';
@@ -24,10 +28,13 @@ export type JoiningFile = InvitationExtras & { readonly network: string } & (
     | ({ readonly kind: 'fleet' } & FleetInvitation)
   );
 
-/** With four bytes for each character, the name and that of its partial file still fit into 255 bytes. */
+/**
+ * The most characters of an invitee's name in a file name.
+ * Even at four bytes each, the names of the file and of its temporary copy fit into 255 bytes.
+ */
 const FILE_NAME_CHARACTERS = 48;
 
-/** `copy` tells invitees apart whose names give the same file name. */
+/** Returns the file name for an invitation. `copy` numbers the files of invitees whose names would give the same file name. */
 export function invitationFileName(invitee: string, copy = 1): string {
   const stem = plainFileName([...invitee.normalize('NFC')].slice(0, FILE_NAME_CHARACTERS).join('')) || 'invitation';
   return `${stem}${copy === 1 ? '' : `-${copy}`}.${NETWORK_INVITATION_EXTENSION}`;

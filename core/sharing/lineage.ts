@@ -1,6 +1,7 @@
 /**
- * The record of where a dataset's readings come from. It never leaves the home.
- * It is kept when the dataset is deleted, because an exclusive sale still binds the owner then.
+ * A dataset's lineage records where its readings come from: an imported file, or another dataset of which it is a part (chosen columns and
+ * a time range). The record is never sent to anybody.
+ * It can outlast its dataset, because an exclusive sale of these readings still binds the owner after the dataset is deleted.
  */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
@@ -17,11 +18,14 @@ export const lineageSchema = footprintShape.extend({
   file: z.strictObject({ name: z.string(), size: z.int(), sha256: hexOfLength(32) }).nullable(),
   /** What the file holds beyond the table. Null if that is unknown. */
   beyond: beyondShape.nullable(),
-  /** The length of the intervals of each thinning since the root, in milliseconds. */
+  /**
+   * Thinning reduces a table to one row for each interval.
+   * This lists the interval of every thinning since the original import, in milliseconds.
+   */
   thinned: z.array(z.int()).readonly(),
   /** Absent if the import counted no value as missing, or if that is unknown. */
   outliers: z.array(columnOutliersShape).exactOptional(),
-  /** Null unless the dataset is a part. Equal cuts of one source have the same hash `cut`. */
+  /** Null unless the dataset is a part. `cut` is a hash that is equal for parts that select the same data from the same source. */
   part: z.strictObject({ sourceId: hexOfLength(32), cut: hexOfLength(32), forOffer: z.boolean() }).nullable(),
 });
 export type Lineage = z.infer<typeof lineageSchema>;
@@ -29,8 +33,9 @@ export type Lineage = z.infer<typeof lineageSchema>;
 export const lineageDocument = documentFamily('lineage-', lineageSchema);
 
 /**
- * Puts each part after its source, and otherwise keeps the order. A part whose source is not in the list stands by itself.
- * `depth` is 0 for a dataset that stands by itself, 1 for its parts, and so on. With `below`, only the parts below that id are listed.
+ * Orders datasets as a tree: each part follows the dataset from which it was cut, and the order is otherwise kept.
+ * `depth` is 0 at the top level, 1 for the parts of those datasets, and so on.
+ * A part whose source is not in the list goes to the top level. With `below`, only the descendants of that dataset are returned.
  */
 export function underSources<Item extends { readonly datasetId: Hex }>(
   items: readonly Item[],

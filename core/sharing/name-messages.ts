@@ -1,4 +1,7 @@
-/** HTTP bodies about confirmed names, between an authority and its clients (docs/spec/formats-http.md). */
+/**
+ * Members trade under pseudonyms, and can ask the network's authorities to confirm publicly which company holds a pseudonym.
+ * These are the HTTP bodies with which a member requests such a confirmed name, and an operator decides on it (docs/spec/formats-http.md).
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -13,7 +16,10 @@ const version = z.literal(3);
 const state = z.enum(nameStates);
 const subject = z.object({ applicationId: hexOfLength(16), name: companyNameSchema });
 
-/** `POST /v3/names`. Only `request` replaces another pending name, and only `sign` binds the pseudonym. */
+/**
+ * The body of `POST /v3/names`.
+ * Only the step `request` replaces another name that is still pending, and only `sign` ties the name to the pseudonym.
+ */
 export const nameRequestSchema = subject.extend({ version, pseudonym: hexOfLength(20), step: z.enum(['request', 'poll', 'sign']) });
 export type NameRequest = Omit<z.infer<typeof nameRequestSchema>, 'version'>;
 

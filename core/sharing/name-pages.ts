@@ -1,10 +1,13 @@
-/** The pages in which storage nodes serve confirmed names (docs/spec/names.md). */
+/**
+ * A confirmed name is a signed statement of which company holds a pseudonym.
+ * Storage nodes serve these statements to members in pages, whose format and limits are defined here (docs/spec/names.md).
+ */
 import { z } from 'zod';
 import { nameEntrySchema } from './confirmed-name.ts';
 import { hexOfLength } from './enrolment.ts';
 
 export const PAGE_NAMES = 50;
-/** A node stores at most this many entries. They fit into one document of a home. */
+/** The most names that a storage node stores. A member's home can keep that many in a single document. */
 export const NAMES_MAX = 5000;
 
 /** The answer to `GET /v2/names/:from`. `next` is the first address of the next page. */

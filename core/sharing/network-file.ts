@@ -1,8 +1,9 @@
 /**
- * The network file, signed by the operator, has everything needed to join a network.
- * It lists the chain, the contracts, the public parameters, the circuits, and the services with their pinned keys.
+ * The network file is a JSON file, signed by the operator, with everything needed to join a network.
+ * It lists the chain, the contracts, the proof circuits, and the services with their pinned keys: the storage nodes (proxies), and the
+ * authorities, which together form the key service (PKG). This module defines the format, and signs and verifies it.
  * Invariant: the program uses a network file only after checking its schema and its signature.
- * The program fetches circuit files by the hashes that the network file lists.
+ * It fetches circuit files by the hashes that the network file lists.
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -133,7 +134,10 @@ export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: a
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 
 export const authorityCard = z.object({
-  /** The name of the company that runs the authority. It has no joiners, because older programs would refuse the whole network file. */
+  /**
+   * The name of the company that runs the authority.
+   * Zero-width joiners are not allowed, because older programs would refuse the whole network file.
+   */
   name: z
     .string()
     .min(1)
@@ -157,13 +161,13 @@ export const networkNode = z.object({
   name: authorityCard.shape.name,
   /** The account of the company's authority. It identifies the node. */
   account: hexOf(20),
-  /** The members' port. */
+  /** The origin at which members reach all services of the node. */
   url: serviceUrl.refine((url) => URL.parse(url)?.origin === url, 'must be an origin without a path'),
   /** The company's root certificate. Clients trust it for the chain endpoint under `url`. */
   authority: authority.optional(),
-  /** The signing keys of the storage nodes. A key's position decides its path. */
+  /** The signing keys of the storage nodes. A key's position in this list determines the URL path of its storage node. */
   storage: z.array(hexOf(32)).max(proxiesMax),
-  /** The consensus keys of the validators, including those without a seat. */
+  /** The consensus keys of the node's validators, including spare ones that do not vote at present. */
   validators: z.array(hexOf(32)).max(NODE_VALIDATORS_MAX),
 });
 export type NetworkNode = z.infer<typeof networkNode>;
@@ -193,12 +197,15 @@ const market = z.object({
   circuits,
   threshold,
   proxies: proxiesOf(marketProxy),
-  /** Absent if the market has development keys. */
+  /** The ceremony in which members together made the proving keys. Absent if one party made them alone (development keys). */
   ceremony: ceremonySchema.optional(),
 });
 
 export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOf(32) });
-/** The block before an epoch. Clients accept no history without this block. Before the first epoch, it is the genesis block. */
+/**
+ * The block from which clients verify the chain. They accept no history without it.
+ * It is the block before an epoch (a run of blocks with the same validators), or the genesis block for the first epoch.
+ */
 export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 // Unknown fields are ignored, so later versions can add fields.
@@ -213,7 +220,7 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
-  // These four are outside `chain`, because older programs refuse unknown fields there.
+  // This field and the next three are outside `chain`, because older programs refuse unknown fields there.
   nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),
   agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),
@@ -353,7 +360,7 @@ export function networkFileHash(text: string): Hex {
   return toHex(sha256(utf8(text)));
 }
 
-/** The files that were read last, by their text. A running program meets the same file again and again, and verifying it is slow. */
+/** Caches the most recently verified files by their text, because a running program reads the same file often, and verifying it is slow. */
 const verifiedFiles = new Map<string, SignedNetwork>();
 const VERIFIED_FILES_MAX = 4;
 

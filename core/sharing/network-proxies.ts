@@ -1,4 +1,7 @@
-/** Lists proxies across markets. Each market can have different proxies. */
+/**
+ * Lists a network's storage nodes, which the code calls proxies. A network can have several market contracts, of which new trades use the
+ * newest, and each market has its own list of proxies. These functions combine those lists.
+ */
 import type { Network, NetworkProxy, TradeMarket } from './network-file.ts';
 
 /** Returns the proxies of these markets without duplicates. The proxies of the newest market come first. */

@@ -1,14 +1,18 @@
 /**
- * Decides whether one network file may replace another. Compares only the two files and does not read the chain.
- * Invariant: the chain, the public parameters and the existing markets never change.
- * The contracts `EntityRegistry` and `DataRecords` are replaced only once, when the PKG is split into several authorities.
+ * The network file lists a network's services and contracts, and gets a new edition when they change.
+ * This module decides whether a new file may replace the known one. It compares only the two files, and does not read the chain.
+ * Invariant: the chain, the public parameters and the existing markets never change. The contracts `EntityRegistry` and `DataRecords` are
+ * replaced only once, when the single key service (PKG) is split into several authorities.
  */
 
 import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
 import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../crypto/request-key.ts';
 import type { Network, SignedNetwork } from './network-file.ts';
 
-/** Whether `next` may replace `known`. Use this check only before the hand-over, when the operator's signature alone makes a file valid. */
+/**
+ * Whether `next` may replace `known`. Use this check only while the operator's signature alone makes a file valid, that is, before the
+ * operator hands control over to the authorities.
+ */
 export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
   return next.signer === known.signer && next.network.serial > known.network.serial && keepsContracts(known, next.network);
 }

@@ -22,7 +22,7 @@ import { type Documents, documentFamily, idsIn } from './documents.ts';
 import { type FinishedStep, FinishedSteps, finalSchema, type IsAwaited, isDamage } from './finished-steps.ts';
 
 const hex = z.custom<Hex>(isHex);
-/** Released versions keep an ended transaction: with `final` if it succeeded, and as null if it failed. */
+/** A stored transaction. Older releases also kept ended transactions: with `final` set after a success, and as null after a failure. */
 const entrySchema = z
   .strictObject({
     raw: hex,
@@ -42,9 +42,9 @@ interface Account {
 }
 
 /**
- * Decides whether an automatic step may be signed. It throws if the rules forbid the step, and otherwise returns the nonce to sign with.
- * The rules must have seen every transaction of the account below that nonce. The signed bytes then take effect only if the account
- * has done nothing since, also on another computer. So they are safe to send again at any later time.
+ * Decides whether an automatic step, such as a subscription's purchase, may be signed. It throws if its rules forbid the step, and
+ * otherwise returns the nonce to sign with. The guard must have considered every transaction of the account below that nonce. The signed
+ * transaction then takes effect only if the account has done nothing since, even on another computer, so it is safe to resend at any time.
  */
 export type Guard = () => Promise<number>;
 
@@ -212,7 +212,7 @@ export class Outbox {
     return pending.sort((left, right) => left.nonce - right.nonce);
   }
 
-  /** Removes the ended transactions that a released version left. Runs once, before the first transaction. */
+  /** Removes the ended transactions that an older release left in the outbox. Runs once, before the first transaction. */
   #clearEnded(): Promise<void> {
     const clear = async () => {
       const ended = (await this.#entries()).filter(({ entry }) => entry?.final !== null);

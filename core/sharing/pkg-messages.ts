@@ -1,5 +1,6 @@
 /**
- * HTTP bodies between the PKG and its clients (docs/spec/formats-http.md, "PKG over HTTP").
+ * The PKG (private key generator) is the service that admits members, enrols their pseudonyms (chain accounts), and issues decryption keys.
+ * This file defines the HTTP bodies between the PKG and its clients (docs/spec/formats-http.md, "PKG over HTTP").
  * Both sides validate every body that they receive.
  */
 
@@ -108,7 +109,10 @@ export const enrolmentsRequestSchema = z.strictObject({
   expiry: z.int().positive().optional(),
 });
 
-/** `POST /v3/own-revocations`, signed by the applicant's key. `possession` is the proof of an enrolment request. */
+/**
+ * `POST /v3/own-revocations`, with which a member revokes one of its own pseudonyms. It is signed by the applicant's key.
+ * `possession` is the same proof as in an enrolment request.
+ */
 export const ownRevocationRequestSchema = z.strictObject({
   version,
   applicationId: hexOfLength(16),

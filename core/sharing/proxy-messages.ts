@@ -1,6 +1,8 @@
 /**
- * HTTP bodies between a proxy and its clients (docs/spec/formats-http.md, "Proxy over HTTP").
- * Also defines the bytes that a proxy signs for a fragment, and for the deletion of a share.
+ * The HTTP bodies between a storage node (proxy) and its clients (docs/spec/formats-http.md, "Proxy over HTTP"). A dataset's key is
+ * encrypted in its header. For each offer, the owner gives every proxy a share of a re-encryption key, whose public part is the grant. With
+ * its share, a proxy computes a fragment, and the buyer combines the fragments to get the dataset's key. This file also defines the bytes
+ * that a proxy signs for a fragment, and for the deletion of a share.
  */
 import { z } from 'zod';
 import { fromHex, type Hex } from '../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * The public phase 1 files that a ceremony accepts. Both come from the Perpetual Powers of Tau.
- * A file is recognised by its hash alone, so its name and the place of its download need no trust.
+ * A ceremony makes the network's proving keys in two phases, and can replace the slow first phase with a public file.
+ * These are the files that it accepts. Both come from the Perpetual Powers of Tau project.
+ * A file is recognised by its hash alone, so neither its name nor its download site needs to be trusted.
  */
 
 export interface PublicFile {

@@ -1,5 +1,6 @@
 /**
- * The rates of a network: what one coin is worth in a currency, from a day on. The network file holds them, so they are signed.
+ * Members pay each other in the network's coins, and settle in real money. An exchange rate says what one coin is worth in a currency from
+ * a given day on. The rates are part of the signed network file. This module edits them, and converts amounts.
  * Invariant: money is exact decimal text. Only {@link worthOf} rounds, and sums add up amounts that are already rounded.
  */
 import { z } from 'zod';

@@ -1,4 +1,7 @@
-/** What an authority or a storage node says about its ability to work (docs/spec/network-health.md). */
+/**
+ * The health endpoints of a network's services. An authority or a storage node reports here whether it can work, and if not, what blocks
+ * it, such as a full disk (docs/spec/network-health.md).
+ */
 import { z } from 'zod';
 
 export const readinessPath = '/v2/readiness';
@@ -6,14 +9,14 @@ export const readinessPath = '/v2/readiness';
 export const readinessSchema = z.object({
   /** The service's clock, in Unix milliseconds. */
   nowMs: z.int(),
-  /** Null if the service can work. The reason of a later release reads as `other`. */
+  /** What keeps the service from working, or null if nothing does. An unknown reason from a later release is parsed as `other`. */
   blocker: z
     .string()
     .pipe(z.enum(['disk', 'unwritable', 'quota', 'bucket', 'chain', 'other']).catch('other'))
     .nullable(),
   /** Whether a background task has been failing for a minute. */
   hasBlockedTask: z.boolean(),
-  /** Whether the report rests on a recent write. Version 0.3.0 makes none, and omits this. */
+  /** Whether the service has recently tested that it can write. Version 0.3.0 has no such test, and omits the field. */
   probesWrites: z.boolean().optional(),
 });
 export type Readiness = z.infer<typeof readinessSchema>;

@@ -1,4 +1,7 @@
-/** Types and errors shared by the steps of a restore (core/services/member/recovery/restore/restore.ts). */
+/**
+ * A restore rebuilds a member's datasets, offers and purchases from the recovery phrase, with the help of the chain and the storage nodes.
+ * These types and errors are shared by its steps (core/services/member/recovery/restore/restore.ts).
+ */
 import { AppError } from '../base/app-error.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';

@@ -1,4 +1,7 @@
-/** A member's request for a further role: its HTTP bodies, and how the authorities' answers combine (docs/spec/roles.md). */
+/**
+ * A member who joined as an owner can ask to become a buyer too, and the other way round. Each of the network's authorities decides on that
+ * request separately. This file defines the HTTP bodies, and combines the decisions (docs/spec/roles.md).
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import type { Panel } from './authorities/panel.ts';
@@ -6,14 +9,14 @@ import { hexOfLength, roleRequestStates } from './enrolment.ts';
 import { reasonSchema } from './pkg-messages.ts';
 
 const version = z.literal(3);
-/** A member cannot ask for the role of a service. */
+/** The roles that a member can request. Service roles, such as validator, are excluded. */
 const role = z.enum(['owner', 'consumer']);
 const subject = z.object({ applicationId: hexOfLength(16), role });
 
 export const roleStatusSchema = z.object({ role, state: z.enum(roleRequestStates), reason: reasonSchema });
 export type RoleStatus = z.infer<typeof roleStatusSchema>;
 
-/** `POST /v3/roles`. Only `again` reopens a refused request. */
+/** The body of `POST /v3/roles`. A refused request is reopened only if `again` is true. */
 export const roleRequestSchema = z.object({ version, role, again: z.boolean() });
 export type RoleRequest = Omit<z.infer<typeof roleRequestSchema>, 'version'>;
 
@@ -25,7 +28,10 @@ export type RequestedRole = z.infer<typeof roleListSchema>['requests'][number];
 export const roleDecisionSchema = subject.extend({ version, outcome: z.enum(['approve', 'refuse']), reason: reasonSchema });
 export type RoleDecision = Omit<z.infer<typeof roleDecisionSchema>, 'version'>;
 
-/** A role needs a majority. It is refused once the refusals leave too few authorities for one. */
+/**
+ * Combines the authorities' decisions.
+ * The role is approved once a majority has approved it, and refused once so many have refused that no majority is possible.
+ */
 export function jointRoleStatus(
   { size, threshold }: Pick<Panel, 'size' | 'threshold'>,
   statuses: readonly RoleStatus[],

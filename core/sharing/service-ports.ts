@@ -1,4 +1,7 @@
-/** Interfaces (ports) for calling the PKG and the proxies. core/adapters/http/clients implements them over HTTP. */
+/**
+ * The interfaces through which a member calls the key service (PKG) and the storage nodes (proxies), with helpers for calling several
+ * services at once and for classifying their errors. core/adapters/http/clients implements the interfaces over HTTP.
+ */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { ErrorCode } from '../base/error-codes/index.ts';
@@ -46,8 +49,8 @@ interface Dispensable {
 }
 
 /**
- * Calls the services in parallel and yields results as they arrive. If the caller stops iterating, the remaining calls are cancelled.
- * Once `hasQuorum` returns true, silent services fail early. Its argument is the number of successful calls.
+ * Calls the services in parallel, and yields the results as they arrive. If the caller stops iterating, the remaining calls are cancelled.
+ * `hasQuorum` gets the number of successful calls. Once it returns true, calls to services that do not respond at all fail early.
  */
 export async function* resultsOf<Service extends object, Value>(
   services: readonly (Service & Dispensable)[],

@@ -1,6 +1,8 @@
 /**
- * Monthly account statements for a network that runs its own chain. Each statement lists every member's purchases, sales and net amount.
- * Invariant: in each month, the net amounts of all members add up to zero. The statements leave out coins from the treasury.
+ * Members trade in the network's coins, and settle in real money outside Vouchsafe.
+ * For a network that runs its own chain, this file computes the monthly statements, which list every member's purchases, sales and net
+ * amount. Coins that the network's treasury hands out are not included.
+ * Invariant: in each month, the net amounts of all members add up to zero.
  */
 import type { Hex } from '../base/bytes.ts';
 import { roundedWei } from '../base/coins.ts';
@@ -17,7 +19,7 @@ export interface TradePayment {
   readonly to: Hex;
   readonly wei: bigint;
   readonly atSeconds: number;
-  /** If set, this stands for so many equal payments of one day, each of `wei`. */
+  /** If set, this entry represents that many payments on one day, each of the amount `wei`. */
   readonly count?: number;
 }
 
@@ -34,7 +36,7 @@ export interface PaidMark {
   readonly applicationId: Hex;
   /** The amount in wei. It is positive if the member received money, and negative if the member paid. */
   readonly paid: string;
-  /** The money that was paid. If a rate is corrected later, the difference is open again. */
+  /** The real money that was paid. If an exchange rate is corrected later, the difference becomes outstanding again. */
   readonly money?: { readonly amount: string; readonly currency: string } | undefined;
   readonly note: string;
   readonly atMs: number;
@@ -91,7 +93,8 @@ export function monthlyStatements<Payment extends TradePayment>(
   rates?: Rates,
 ): MonthlyStatement<Payment>[] {
   const holders = new Map(members.flatMap((member) => member.addresses.map((address) => [address, member] as const)));
-  // A PKG that was restored from an old backup may not know a pseudonym. That pseudonym's trades are listed under its address.
+  // The list of members can lack a pseudonym if the key service was restored from an old backup.
+  // That pseudonym's trades are listed under its address.
   for (const address of payments.flatMap(({ from, to }) => [from, to]))
     if (!holders.has(address))
       holders.set(address, { applicationId: address.slice(0, 34) as Hex, name: address, contact: '', addresses: [address] });
@@ -165,7 +168,10 @@ function lineOf<Payment extends TradePayment>(
   };
 }
 
-/** A mark without an amount in this currency pays coins only. It counts as `whole` if it covers all coins of the month. */
+/**
+ * Returns the real money that was marked as paid.
+ * If the mark has no amount in this currency, returns `whole`: the month's total if the mark covers all its coins, and otherwise null.
+ */
 function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, whole: string | null): string | null {
   if (mark === undefined) return sumOfMoney([], digits);
   return mark.money?.currency === currency && (mark.money.amount.split('.')[1] ?? '').length === digits ? mark.money.amount : whole;

@@ -41,7 +41,7 @@ function recoverPublicKey(digest: string, signature: Hex): string {
   return toHex(native.recover(getBytes(digest), getBytes(concat([r, s])), yParity));
 }
 
-/** The signature must have its canonical encoding. */
+/** Whether `account` has signed the digest. A signature that is not in its canonical encoding is refused. */
 export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): boolean {
   return signerOfDigest(signature, digest) === account && Signature.from(signature).serialized === signature;
 }

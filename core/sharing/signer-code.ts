@@ -13,7 +13,7 @@ export function inGroups(digits: string): string {
   return digits.toUpperCase().replaceAll(/(.{4})(?=.)/g, '$1-');
 }
 
-/** Compares a typed code, in any case and grouping. */
+/** Whether a code that the user typed equals `code`. Case, spaces and dashes are ignored. */
 export function isSameCode(typed: string, code: string): boolean {
   const digitsOf = (text: string) => text.replace(/[\s\p{Pd}]/gu, '').toUpperCase();
   return digitsOf(typed) === digitsOf(code);

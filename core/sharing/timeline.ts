@@ -1,4 +1,4 @@
-/** Contract events in a form for display. */
+/** The form in which the events of the smart contracts, such as an offer or a payment, are passed on for display in a timeline. */
 import type { Hex } from '../base/bytes.ts';
 
 /** An event that one of the contracts emitted. */

@@ -1,4 +1,7 @@
-/** Defines and signs the EIP-712 messages for data records and grants (docs/spec/formats-contracts.md). */
+/**
+ * Defines and signs two EIP-712 messages of an owner: the record that registers a dataset on the chain, and the grant that lets the storage
+ * nodes re-encrypt the dataset's key for a buyer (docs/spec/formats-contracts.md).
+ */
 import { TypedDataEncoder } from 'ethers/hash';
 import type { Hex } from '../base/bytes.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';

@@ -1,10 +1,12 @@
-/** Progress callbacks and cancellation for workflows. */
+/**
+ * The options with which a caller follows the progress of a long workflow, such as publishing a dataset or buying an offer, and cancels it.
+ */
 import type { TransferOptions } from './service-ports.ts';
 
 export interface Watch {
   readonly signal?: AbortSignal;
   readonly onState?: (state: string) => void;
-  /** Called when a proxy sends invalid data and is skipped. `index` is the proxy's number, starting at 1. */
+  /** Called when a storage node (proxy) sends invalid data and is skipped. `index` is its number, starting at 1. */
   readonly onFaultyProxy?: ((index: number) => void) | undefined;
   /** Called after each proof. */
   readonly onProgress?: (progress: { readonly step: string; readonly done: number; readonly total: number }) => void;

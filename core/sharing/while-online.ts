@@ -1,4 +1,7 @@
-/** Lets a view show what is stored while the chain is unreachable. */
+/**
+ * A fallback for reads from the chain.
+ * It lets the app and the commands show locally stored data, instead of an error, while the chain is unreachable.
+ */
 import { isAppError } from '../base/app-error.ts';
 
 /** Returns the result of `ask`. If the chain is unreachable or has forked, returns the value `otherwise` instead. */

@@ -1,11 +1,15 @@
 /**
- * Runs workflows as state machines. Each state specifies which party must act next.
- * A state's *step* is the function that tries to reach the next state.
- * Invariant: the workflow's record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
+ * Runs a long process, such as publishing a dataset or buying an offer, as a state machine that survives crashes.
+ * The workflow's progress is a stored record (`Work`).
+ * Each state names the party that must act next, and has a *step*, the function that tries to reach the next state.
+ * Invariant: the record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
  */
 import { isAppError } from '../base/app-error.ts';
 
-/** The party that must act before a workflow can leave a state. */
+/**
+ * The party that must act before a workflow can leave a state.
+ * `consumer` is the buyer, `proxies` are the storage nodes, and `pkg` is the key service.
+ */
 export type Party = 'me' | 'owner' | 'consumer' | 'proxies' | 'pkg' | 'nobody';
 
 /** The result of a step: the workflow's updated record, or undefined if the workflow must wait. */

@@ -1,4 +1,7 @@
-/** Reads a dataset of version 1 like a table. Numbers and times come from its stored integers, and texts from the original file. */
+/**
+ * Opens a dataset of the legacy format (version 1) through the current table interface, which reads columns in blocks of rows.
+ * Numbers and times come from the dataset's stored integers, and texts from its original CSV file.
+ */
 import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
 import type { TableBlocks } from '../adapters/datasets/table-file.ts';
 import { BLOCK_ROWS } from '../dataset/table/constants.ts';
@@ -12,6 +15,7 @@ import { DatasetFolder } from './dataset-folder.ts';
 import { type Column, promisedColumns } from './schema.ts';
 import { storedOffset } from './stored-integer.ts';
 
+/** Version 1 stores times in milliseconds, which are seconds with three decimal places. */
 const MILLISECONDS = 3;
 
 export async function openBlocks(place: KeyedFolder): Promise<TableBlocks> {

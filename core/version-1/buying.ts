@@ -1,4 +1,7 @@
-/** A buyer's actions on trades of version 1: buy, receive, check, pay. Every action is idempotent. */
+/**
+ * A buyer's actions on trades of the legacy protocol (version 1): buy, receive, check, pay.
+ * These let trades finish that began before the network was upgraded. A *requirement* is a buyer's request. Every action is idempotent.
+ */
 
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { AppError } from '../base/app-error.ts';

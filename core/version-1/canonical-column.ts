@@ -1,7 +1,7 @@
 /**
- * Reads and writes a column in its canonical form (docs/spec/version-1.md, "Data and commitment").
- * In this form, each cell is a little-endian unsigned integer (its *stored value*) of 16, 32 or 64 bits, depending on the column's width.
- * The commitment combines consecutive values into one field element, called a *pack*.
+ * Reads and writes a column in the canonical binary form of legacy (version 1) datasets (docs/spec/version-1.md, "Data and commitment").
+ * Each cell is a little-endian unsigned integer (its *stored value*) of 16, 32 or 64 bits, depending on the column's width.
+ * To hash a dataset for its proofs, consecutive values are combined into one field element, called a *pack*.
  * A pack holds 14 values of 16 bits, 7 values of 32 bits, or 3 values of 64 bits.
  */
 

@@ -1,7 +1,7 @@
 /**
- * Converts between a cell's text and its stored value (docs/spec/version-1.md).
- * A number or a time is first converted to an integer. The stored value is then (integer + 2^(B-1)).
- * B is the column's width in bits. A category is stored as a truncated hash.
+ * Converts between a CSV cell's text and its *stored value*, the unsigned integer that a legacy (version 1) dataset holds for it
+ * (docs/spec/version-1.md). A number or a time is first converted to an integer. The stored value is then (integer + 2^(B-1)), where B is
+ * the column's width in bits. A category (a text label) is stored as a truncated hash.
  * Invariant: a stored value lies in [1, 2^B), and is 1 only for an empty cell.
  */
 

@@ -1,4 +1,7 @@
-/** Describes the columns and the original file of a version 1 dataset, in the form of version 2. */
+/**
+ * Describes the columns and the original file of a legacy (version 1) dataset for the app and the command line.
+ * The result has the same shape as for current (version 2) datasets, so the same code can display both.
+ */
 
 import type { ColumnView } from '../operations/datasets.ts';
 import type { DatasetDocument } from './dataset-folder.ts';

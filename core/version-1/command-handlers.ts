@@ -1,4 +1,7 @@
-/** Handles the operations that only version 1 has. */
+/**
+ * Handles the `version1.*` operations, which list the requests, offers and purchases of the legacy trade protocol (version 1).
+ * trade-handlers.ts has the operations that version 1 shares with the current protocol.
+ */
 import type { Hex } from '../base/bytes.ts';
 import { secondsView } from '../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';

@@ -1,6 +1,6 @@
 /**
- * Computes a dataset's root (docs/spec/version-1.md, "Data and commitment").
- * The root is a hash of the dataset's cells, keywords, original file, owner and id.
+ * Computes the *root* of a legacy (version 1) dataset, the hash with which its owner commits to the data on the chain
+ * (docs/spec/version-1.md, "Data and commitment"). The root covers the dataset's cells, keywords, original file, owner and id.
  * The rows are split into segments of SEGMENT_ROWS rows, and only one segment is in memory at a time.
  * Invariant: the same data always gives the same root, regardless of how the data is read.
  */

@@ -1,4 +1,7 @@
-/** The constants of version 1 (docs/spec/version-1.md, "Data and commitment"). */
+/**
+ * The constants of the legacy dataset format, version 1 (docs/spec/version-1.md, "Data and commitment"). A dataset's rows are split into
+ * *segments*, and its *committed* columns are hashed into one root. A *requirement* holds a buyer's conditions.
+ */
 import { TREE_ARITY } from '../dataset/constants.ts';
 
 /** Rows per segment. The last segment may have fewer. */

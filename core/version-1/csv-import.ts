@@ -1,7 +1,7 @@
 /**
- * Imports a CSV file into a dataset folder by the rules of version 1.
- * The file is copied, hashed and parsed in a single pass.
- * The copy, the hash and the rows therefore come from the same bytes, even if the file changes during the import.
+ * Imports a CSV file into a dataset folder of the legacy format (version 1). A buyer's program uses this to check that a received file
+ * matches the cells that the owner has proved. The file is copied, hashed and parsed in a single pass. The copy, the hash and the rows
+ * therefore come from the same bytes, even if the file changes during the import.
  */
 
 import { basename } from 'node:path';

@@ -1,4 +1,7 @@
-/** Decrypts, checks and copies the version 1 datasets that are stored in a home folder. */
+/**
+ * Decrypts, checks and copies the datasets of the legacy format (version 1) that are stored in a home folder. dataset-work.ts documents the
+ * methods. In names, `First` stands for version 1.
+ */
 import { existsSync } from 'node:fs';
 import { saveOriginal } from '../adapters/datasets/copy-to-new-file.ts';
 import { type FolderKeys, HomeFolders } from '../adapters/datasets/home-folders.ts';

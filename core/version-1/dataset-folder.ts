@@ -1,6 +1,7 @@
 /**
- * A dataset's encrypted folder. It holds the original file, one file for each committed column (canonical-column.ts), and `dataset.json`.
- * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
+ * Writes and reads the encrypted folder of a legacy (version 1) dataset. It holds the original file, `dataset.json`, and one file for each
+ * *committed* column, whose cells are hashed into the dataset's root (canonical-column.ts). The folder is written under a temporary name,
+ * flushed and renamed. A folder with its final name is therefore complete.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -230,7 +231,7 @@ export class DatasetFolder implements ColumnReader {
         yield chunk;
       }
     } catch (error) {
-      // The hash then differs, which the next line reports.
+      // Ignore the error for damaged data here, because the hash check below then fails and reports the damage.
       if (!isAppError(error, 'STORED_DATA_DAMAGED')) throw error;
     }
     if (toHex(hash.digest()) !== sha256) throw damaged(this.path, say`the file "${name}" was changed`);

@@ -1,6 +1,7 @@
 /**
- * The interface (port) for slow file operations and for parsing untrusted datasets of version 1. dataset-files.ts implements it.
- * The command line does this work in its main process. The app uses a separate process that does not hold the user's private keys.
+ * The interface (port) for slow file operations on datasets of the legacy format (version 1), including the parsing of untrusted data.
+ * dataset-files.ts implements it. The command line does this work in its main process.
+ * The app uses a separate process that does not hold the user's private keys. In names, `First` stands for version 1.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { FileLabel } from '../crypto/file-stream.ts';

@@ -1,7 +1,6 @@
 /**
- * A dataset's metadata: columns, CSV settings, row count and original file.
- * The metadata is stored in the dataset's folder and in the encrypted payload.
- * Code that reads the metadata validates it with {@link descriptionMembers}.
+ * The metadata of a legacy (version 1) dataset: columns, CSV settings, row count and original file. The metadata is stored in the dataset's
+ * folder, and in the encrypted file that a buyer receives. Code that reads the metadata validates it with {@link descriptionMembers}.
  */
 
 import { z } from 'zod';

@@ -1,4 +1,7 @@
-/** Implements {@link MarketReader}. Events come from the index, and states from the contract. */
+/**
+ * Reads the market contract of the legacy trade protocol (version 1), and so implements {@link MarketReader}.
+ * Past events come from the member's local index of the chain, and current states come from calls to the contract.
+ */
 
 import { contractReader } from '../adapters/chain/contract-calls.ts';
 import { asking } from '../adapters/chain/contract-events.ts';

@@ -1,4 +1,7 @@
-/** The services and data of an open home that are needed for trades of version 1. */
+/**
+ * Bundles the services and data of a member's open home that the legacy trade protocol (version 1) needs.
+ * Most functions in this folder take this bundle, a `FirstHome`. In names, `First` stands for version 1.
+ */
 
 import type { BlockClock } from '../adapters/chain/block-clock.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
@@ -18,7 +21,7 @@ import type { DatasetPlace, FirstWorker } from './dataset-work.ts';
 import { createEthersMarket } from './ethers-market.ts';
 import type { MarketReader } from './market.ts';
 
-/** What version 1 takes from an open home. `Participant` implements this interface. */
+/** The parts of an open home that the code for version 1 uses. `Participant` implements this interface. */
 export interface OpenHome {
   /** Folder of the home. */
   readonly home: string;
@@ -87,7 +90,8 @@ export function isOwn({ pseudonyms }: OpenHome, address: Hex): boolean {
 }
 
 /**
- * Returns the network with its original list of proxies. A trade of version 1 uses these proxies even after the list has changed.
+ * Returns the network with its original list of storage nodes (proxies).
+ * A trade of version 1 uses these proxies even after the list has changed.
  */
 export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
   const network = { ...home.network, ...firstProxies(home.network) };

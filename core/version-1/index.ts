@@ -1,6 +1,7 @@
 /**
- * The only module of version 1 that other folders may import (docs/spec/version-1.md).
- * Each function loads its code on the first call, so a network that never had version 1 does not pay for it.
+ * The entry point to the support for version 1, the legacy data format and trade protocol (docs/spec/version-1.md). It lets old trades
+ * finish, and keeps old data readable. Other folders may import only this module. Each function loads its code on the first call, so a
+ * network that never had version 1 never loads that code. In names, `First` stands for version 1.
  */
 
 import type { FolderKeys } from '../adapters/datasets/home-folders.ts';

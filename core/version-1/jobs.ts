@@ -17,6 +17,7 @@ export interface TradeJob {
   readonly id: string;
 }
 
+/** The buyer's decisions: `accept` allows locking the price, and `confirm` allows paying the owner. */
 export interface Decided {
   readonly accept: boolean;
   readonly confirm: boolean;
@@ -27,6 +28,7 @@ export interface Named {
   readonly requestId?: string | undefined;
 }
 
+/** Returns whether an offer or a request belongs to the legacy protocol (version 1). Before the network's upgrade, all do. */
 export async function owns(home: FirstHome, { offerId, requestId }: Named): Promise<boolean> {
   if (home.network.markets.length === 0) return true;
   if (offerId === undefined) return requestId !== undefined && hasDocument(home.documents, requirementDocument(requestId));
@@ -39,7 +41,10 @@ export async function owns(home: FirstHome, { offerId, requestId }: Named): Prom
   return offer !== null && isOwn(home, offer.consumer);
 }
 
-/** Says which versions a list command shows. It leaves out a version in which the home has nothing, but never both. */
+/**
+ * Decides whether a list command shows legacy (version 1) trades, current (version 2) trades, or both.
+ * A version in which the home has no trades or requests is omitted, but at least one version is always shown.
+ */
 export async function listed(home: FirstHome): Promise<{ version1: boolean; version2: boolean }> {
   if (home.network.markets.length === 0) return { version1: true, version2: false };
   const version1 = await hasAny(home, offerDocument, purchaseDocument, requirementDocument);
@@ -57,6 +62,7 @@ const lockedStates = {
   purchase: ['accepted', 'opened'],
 };
 
+/** Lists the version 1 trades in which money is locked. */
 export async function underWay(home: FirstHome): Promise<TradeJob[]> {
   const works = { offer: await offers(home), purchase: await purchases(home) };
   return (['offer', 'purchase'] as const).flatMap((kind) =>
@@ -64,6 +70,7 @@ export async function underWay(home: FirstHome): Promise<TradeJob[]> {
   );
 }
 
+/** Advances a trade as far as possible. Returns 'done' if it has ended or needs the user's decision, and 'waits' otherwise. */
 export async function advanceTrade(home: FirstHome, { kind, id }: TradeJob, decided: Decided, watch: Watch): Promise<'done' | 'waits'> {
   const { state } = kind === 'offer' ? await advanceOffer(home, id, watch) : await advancePurchase(home, BigInt(id), decided, watch);
   const waitsForUser = (state === 'keyed' && !decided.accept) || (state === 'received' && !decided.confirm);

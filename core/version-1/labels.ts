@@ -1,4 +1,7 @@
-/** Normalizes column names and units for the commitment of version 1. */
+/**
+ * Normalizes and checks the column names and units of legacy (version 1) datasets. Names and units are hashed into the dataset's root, so
+ * each must have exactly one spelling. A *committed* column is a column that this root covers.
+ */
 
 /** The maximum length, in characters. */
 export const NAME_LENGTH_MAX = 64;

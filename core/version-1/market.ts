@@ -1,6 +1,6 @@
 /**
- * Types for reading the market of version 1: requirements, offers and their history (paper section 8.5).
- * `ethers-market.ts` implements the reader.
+ * Types for reading the market contract of the legacy trade protocol (version 1): buyers' requests (*requirements*), offers and their
+ * history (paper section 8.5). This contract says *consumer* for buyer, and *bond* for deposit. `ethers-market.ts` implements the reader.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ChainOffer } from '../sharing/chain-reader.ts';

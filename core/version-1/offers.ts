@@ -1,6 +1,6 @@
 /**
- * An owner's actions on version 1 offers: grant access, deliver the data, and revoke an offer that has no proof.
- * Every action is idempotent.
+ * An owner's actions on offers of the legacy trade protocol (version 1): grant the buyer access, deliver the data, and revoke an offer that
+ * has no proof. offer-workflow.ts has the steps. Every action is idempotent.
  */
 
 import { AppError } from '../base/app-error.ts';
@@ -46,7 +46,10 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
   );
 }
 
-/** Advances an offer as far as possible. Once the buyer has accepted, makes the grant and sends the shares to the proxies. */
+/**
+ * Advances an offer as far as possible.
+ * Once the buyer has accepted, makes a re-encryption key, and sends its shares to the storage nodes (proxies).
+ */
 export async function advanceOffer(home: FirstHome, offerId: string, watch: Watch = {}): Promise<OfferWork> {
   const { documents, engine, parameters, market, outbox, keysOf, random } = home;
   const { network, proxies } = withFirstProxies(home);

@@ -1,6 +1,6 @@
 /**
- * Reads a payload, which is the plaintext of a dataset's encrypted file (docs/spec/version-1.md, "The payload").
- * A payload consists of a manifest (JSON metadata), the stored values of the committed columns, and the original file.
+ * Reads a *payload*, the decrypted file that a buyer receives for a legacy (version 1) dataset (docs/spec/version-1.md, "The payload"). A
+ * payload consists of a manifest (JSON metadata), the binary values of the columns that the owner has committed to, and the original file.
  * A payload is untrusted. The sizes of its parts must add up to the length recorded on the chain, and its cells must be validly encoded.
  */
 

@@ -1,5 +1,8 @@
 /**
- * The buyer's side of a version 1 trade (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
+ * The buyer's side of a trade in the legacy protocol (version 1; paper sections 6.8 and 6.9).
+ * The buyer fetches the encrypted data and its encrypted key, the *header*, and accepts the offer, which locks the price.
+ * The owner then records a *grant*, the public part of a re-encryption key.
+ * The storage nodes (proxies) each send a *fragment*, and enough fragments let the buyer decrypt, check and confirm the data.
  * Invariants: before the price is locked, the buyer has fetched and verified the ciphertext, the header and the buyer's identity key.
  * The buyer confirms only if the decrypted data matches its record on the chain.
  */
@@ -392,7 +395,7 @@ async function collect(
     if (verdict !== undefined) return verdict;
   }
   if (last === undefined && faulty.size > 0) return { opened: false, fault: 'FRAGMENTS', party: 'proxies', faultyProxies: [...faulty] };
-  // If no proxy can serve, the buyer learns why, for example that the chain has halted.
+  // If all proxies report that they are busy, throw that error, so the buyer learns the reason, such as a halted chain.
   if (last === undefined && busy.length >= recorded.proxies) throw busy[0];
   return last;
 }

@@ -1,4 +1,7 @@
-/** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
+/**
+ * Describes buyers' requests (*requirements*) of the legacy trade protocol (version 1) for the app and the command line.
+ * Existing trades for these requests can finish, but no new trades start.
+ */
 
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -1,5 +1,6 @@
 /**
- * Converts a readable requirement ("every Pressure (bar) between 0 and 3.5") to the fields that the contract stores.
+ * Converts a buyer's conditions (a *requirement*) from their readable form, such as "every Pressure (bar) between 0 and 3.5", to the
+ * integer fields that the legacy (version 1) market contract stores.
  * Invariant: if a value has the column's number of decimal places, then it meets either both forms of the requirement or neither.
  */
 

@@ -1,4 +1,7 @@
-/** The schema of a readable requirement. requirement-document.ts interprets it. */
+/**
+ * The JSON schema of a buyer's conditions (a *requirement*) in the legacy trade protocol (version 1). requirement-document.ts converts this
+ * readable form to the fields that the contract stores.
+ */
 
 import { z } from 'zod';
 import { KEYWORD_LENGTH_MAX } from '../dataset/keywords.ts';

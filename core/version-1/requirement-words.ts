@@ -1,4 +1,7 @@
-/** Converts requirements of version 1 to the form of version 2. */
+/**
+ * Converts a buyer's conditions (a *requirement*) from the legacy format, version 1, to the current format, version 2, so that old requests
+ * can be shown and published again. Also describes a legacy requirement in one sentence.
+ */
 
 import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';

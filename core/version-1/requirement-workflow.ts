@@ -1,6 +1,6 @@
 /**
- * A buyer's stored requirement of version 1. A published requirement stays open until its deadline.
- * A draft can be published as a request of version 2.
+ * Defines how a buyer's home stores a request (*requirement*) of the legacy trade protocol (version 1).
+ * A published request stays open until its deadline. A draft can be published as a request of the current protocol, version 2.
  */
 import { z } from 'zod';
 import { provedStatementSchema } from '../proofs/proof.ts';

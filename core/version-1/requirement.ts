@@ -1,5 +1,5 @@
 /**
- * A requirement in the form that the contract stores (docs/spec/version-1.md, "Requirements").
+ * A buyer's conditions (a *requirement*) in the form that the legacy market contract stores (docs/spec/version-1.md, "Requirements").
  * Each column is identified by a hash, and the bounds have the same encoding as cells.
  * Invariant: {@link parseRequirementFields} enforces every rule that the buyer's proof (pi' in the paper) checks.
  */

@@ -1,6 +1,6 @@
 /**
- * Caches requirements from the chain for offline use.
- * The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
+ * Caches buyers' requests (*requirements*) of the legacy trade protocol (version 1) in the home, so they can be shown while the chain is
+ * unreachable. The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
  */
 
 import { z } from 'zod';

@@ -1,4 +1,7 @@
-/** Restores the trades of version 1 in a home that was recreated from its recovery phrase. */
+/**
+ * Rebuilds a member's requests, offers and purchases of the legacy trade protocol (version 1) from the chain, after the home was recreated
+ * from its recovery phrase. The callback `miss` reports what cannot be restored. In names, `First` stands for version 1.
+ */
 
 import type { Publication } from '../adapters/chain/chain-history.ts';
 import { say } from '../base/sentence.ts';
@@ -16,7 +19,7 @@ export interface Restorer {
   requirement(keyed: Keyed<Publication>): Restored;
   offer(keyed: Keyed<bigint>, miss: Miss): Restored;
   purchase(keyed: Keyed<bigint>, miss: Miss, signal: AbortSignal | undefined): Restored;
-  /** Describes and unpacks the datasets. */
+  /** Returns the worker that reads the descriptions of version 1 datasets, and unpacks their files. */
   files(): Promise<Pick<FirstWorker, 'description' | 'unpack'>>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Converts rows to stored values, and collects statistics on missing cells, rounding and range.
- * Each value must fit the bit width of its column.
- * Times must increase from row to row. The gap between two rows must be below 2^TIME_DELTA_BITS ms.
+ * Converts CSV rows to *stored values*, the unsigned integers that a legacy (version 1) dataset holds, and collects statistics on missing
+ * cells, rounding and range. Each value must fit the bit width of its column. Times must increase from row to row.
+ * The gap between two rows must be below 2^TIME_DELTA_BITS ms.
  */
 
 import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.ts';

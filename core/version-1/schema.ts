@@ -1,7 +1,7 @@
 /**
- * A dataset's columns (docs/spec/version-1.md, "Data and commitment").
- * The commitment includes a hash of each column's name, unit, type, width and scale.
- * An owner therefore cannot give the committed values another meaning later.
+ * Defines the columns of a legacy (version 1) dataset (docs/spec/version-1.md, "Data and commitment").
+ * The owner records a hash of the dataset, the *commitment*, on the chain.
+ * It covers the name, unit, type, width and scale of each committed column, so the owner cannot give the values another meaning later.
  * Invariant: a parsed schema has 1 to COLUMNS_MAX committed columns with distinct hashes.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Converts numbers and times to unsigned stored values (docs/spec/version-1.md, "Data and commitment").
- * The stored value is (integer + 2^(B-1)), where B is the column's width in bits.
+ * Converts numbers and times to *stored values*, the unsigned integers that a legacy (version 1) dataset holds (docs/spec/version-1.md,
+ * "Data and commitment"). The stored value is (integer + 2^(B-1)), where B is the column's width in bits.
  */
 import { STORED_MIN } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';

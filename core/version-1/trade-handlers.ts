@@ -1,4 +1,7 @@
-/** Handles the operations on one request or trade of version 1. They have the same requests and responses as in version 2. */
+/**
+ * Handles operations such as `purchase.accept` if their request or trade belongs to the legacy protocol (version 1).
+ * The operations have the same inputs and outputs as in the current protocol, version 2.
+ */
 import { replacing } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { OfferView } from '../operations/offers.ts';
@@ -12,13 +15,13 @@ import { discardDraft } from './request-views.ts';
 import { reclaimEscrow, trade } from './trade-steps.ts';
 import { receivedCheck, requirementOffers, tradeView } from './trade-views.ts';
 
-/** What a handler needs from the call that it serves. */
+/** The services that the member's program gives a handler for one call of an operation. */
 export interface FirstCall {
-  /** Runs a job on the agenda, until it ends or has to wait. */
+  /** Runs a trade's job in the program's background scheduler (the agenda). Resolves when the job ends or has to wait. */
   attend(job: TradeJob, decided?: Partial<Decided>): Promise<void>;
   /** Returns a watch that reports the progress of `step` to the caller. */
   watch(step: string): Watch;
-  /** Adds the error that blocks the job of a trade. */
+  /** Returns the view together with the error that currently blocks the trade's job, if there is one. */
   withBlockingError(view: OfferView): OfferView;
 }
 
@@ -38,7 +41,10 @@ type Subject =
 export type TradeHandlers = { readonly [Name in Subject]: (request: RequestOf<Name>, call: FirstCall) => Promise<ResponseOf<Name>> };
 
 export function tradeHandlers(home: FirstHome): TradeHandlers {
-  /** The purchase stops before a step that the user has not decided on. Unlike in version 2, buying does not confirm. */
+  /**
+   * Creates a handler that advances a purchase, and stops before any step that `decided` does not allow.
+   * Unlike in version 2, accepting an offer does not also confirm the purchase.
+   */
   const buying =
     (decided: Partial<Decided>): TradeHandlers['purchase.fetch'] =>
     async ({ offerId }, call) => {

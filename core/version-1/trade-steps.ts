@@ -1,6 +1,7 @@
 /**
- * The steps outside a trade's normal flow. These steps ensure that no offer can get stuck (docs/spec/version-1.md, "The market").
- * Examples are revoking an offer, collecting money after a timeout, reporting a missing delivery, and posting a delivery on the chain.
+ * The steps outside the normal flow of a trade in the legacy protocol (version 1). These steps ensure that no offer can get stuck
+ * (docs/spec/version-1.md, "The market"). Examples are revoking an offer, collecting money after a timeout, reporting a missing delivery,
+ * and posting the re-encrypted key (the *delivery*) on the chain.
  */
 
 import { AppError, isAppError } from '../base/app-error.ts';

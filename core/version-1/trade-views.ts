@@ -1,4 +1,7 @@
-/** Builds the views of trades of version 1, and of their received data. */
+/**
+ * Describes the trades of the legacy protocol (version 1), and the data that they delivered, for the app and the command line.
+ * Each description (a *view*) combines the home's stored state with the state on the chain, and has the same shape as for current trades.
+ */
 
 import { existsSync } from 'node:fs';
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';
@@ -122,7 +125,7 @@ export async function paymentList(home: FirstHome): Promise<PaymentView[]> {
   return payments;
 }
 
-/** The buyer may have deleted the data. */
+/** Returns whether the purchased data was received and is still on disk. The buyer may have deleted it. */
 function hasData({ home }: FirstHome, work: PurchaseWork | undefined): boolean {
   return (work?.state === 'received' || work?.state === 'ended') && existsSync(datasetPaths.received(home, work.offerId));
 }

@@ -1,4 +1,7 @@
-/** Builds version 1 on an open home. */
+/**
+ * Assembles the support for version 1, the legacy data format and trade protocol, into one object for a member's open home.
+ * The member's program uses this object to finish, display and restore old trades (docs/spec/version-1.md).
+ */
 import type { Hex } from '../base/bytes.ts';
 import type { OfferView, PaymentView } from '../operations/offers.ts';
 import type { ReceivedView } from '../operations/purchases.ts';
@@ -30,7 +33,10 @@ export interface Version1 {
   readonly restore: Restorer;
 }
 
-/** The entries of version 1, in the form of version 2. No view has an `obstacle`. */
+/**
+ * Describes the requests, trades and datasets of version 1 in the same form as those of version 2.
+ * These views never fill in `obstacle`, the field for a blocking error.
+ */
 interface Views {
   /** Says which versions a list command shows. */
   listed(): Promise<{ version1: boolean; version2: boolean }>;
@@ -41,7 +47,7 @@ interface Views {
   /** @throws AppError `CHAIN_UNREACHABLE` */
   payments(): Promise<PaymentView[]>;
   received(): Promise<ReceivedView[]>;
-  /** Describes an own dataset. `file` is undefined if the dataset's files are missing. */
+  /** Describes a dataset that this member owns. `file` is undefined if the dataset's files are missing. */
   dataset(datasetId: Hex): Promise<{ readonly file: ReturnType<typeof fileView> | undefined; readonly offers: number }>;
 }
 

@@ -1,4 +1,8 @@
-/** Creates the parts of the main process and connects them. */
+/**
+ * Assembles the desktop app's main process at start-up. It creates the window, the menu, the tray icon, the lock and the objects that
+ * manage profiles, networks and service processes, and connects them to each other. Two kinds of service appear often here: a vault is the
+ * process that holds a profile's keys, and a delegate runs the profile's sources, feeds and subscriptions in the background.
+ */
 import { isAbsolute } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { app, dialog, nativeTheme, powerMonitor, powerSaveBlocker } from 'electron';
@@ -344,7 +348,8 @@ function newLock(parts: {
     dismiss: () => secretWindow.dismiss(),
     locking: async () => {
       tasks.cancelOfMain();
-      // The lock does not wait for a delegate that goes on, because that delegate may be busy or starting.
+      // If the delegates keep running while the app is locked, do not wait for them to close their connections, because a delegate may be
+      // busy or still starting.
       if (installation.state.settings.keepRunning) void parts.endConnections();
       const stopping = installation.state.settings.keepRunning ? undefined : parts.stopDelegates();
       const keepsProving = installation.state.settings.proveWhileLocked && (await proofs.leave());
@@ -364,7 +369,10 @@ function newLock(parts: {
   return lock;
 }
 
-/** Starts the services that outlive the lock, if the user wants that. After a failure, the lock screen says what waits. */
+/**
+ * At start-up, starts the services that may run while the app is locked, if the user has enabled that.
+ * A failure is only logged, because the lock screen shows which work is waiting.
+ */
 function continueUnattended({ lock, networks, validators, delegates, installation, log }: Parts): void {
   lock
     .startUnattended(() =>
@@ -373,6 +381,7 @@ function continueUnattended({ lock, networks, validators, delegates, installatio
     .catch((error: unknown) => log(`the unattended start failed: ${english(viewOfError(error).what)}`));
 }
 
+/** Collects what would stop if the app quit now, for the dialog that asks the user to confirm. */
 async function runningIn({ networks, services, collecting, lock }: Parts): Promise<Running> {
   const isShared = async (id: string) => {
     const { nodes, authorities } = (await networkOf(await networks.networkFile(id))).network;
@@ -382,7 +391,8 @@ async function runningIn({ networks, services, collecting, lock }: Parts): Promi
   return {
     collecting: collecting.view,
     lock: lock.state,
-    // An unreadable network file must not prevent quitting, so it gets the graver warning.
+    // An unreadable network file must not prevent quitting.
+    // Such a network counts as not shared with other companies, which gives the more serious warning.
     networks: await Promise.all(running.map(async ({ id, name }) => ({ name, isShared: await isShared(id).catch(() => false) }))),
     validators: services.views().filter(({ kind, belongsTo, state }) => kind === 'validator' && belongsTo === null && state === 'running')
       .length,

@@ -19,7 +19,10 @@ import { runService } from './service-process.ts';
 
 const path = z.string().min(1).max(4096);
 const homeRequest = z.strictObject({ home: path, key: z.instanceof(Uint8Array), artifactFolder: path });
-/** The home of a profile's delegate, and its key. The delegate's backup travels as one file inside the profile's backup. */
+/**
+ * The home and key of a profile's delegate, which runs the profile's feeds and subscriptions.
+ * The delegate's backup is stored as one file inside the profile's backup.
+ */
 const delegateHome = homeRequest.pick({ home: true, key: true });
 const backupRequest = homeRequest.extend({ file: path, passphrase: z.string(), delegate: delegateHome.optional() });
 /** A profile's backup is restored into the folder `home`. A network's backup is restored into the folder `network`. */

@@ -1,4 +1,8 @@
-/** Tells the main process how much work runs in a vault or a delegate. The report has no names, because the lock screen shows it. */
+/**
+ * Reports to the main process how many sources, feeds, subscriptions and trades a profile has running.
+ * It runs in both of a profile's processes: the vault, which holds its keys, and the delegate, which does its background work.
+ * The report has only counts and no names, because the lock screen shows it.
+ */
 
 import { createQueue } from '../../core/base/task-queue.ts';
 import type { HealthEntryView } from '../../core/operations/health.ts';
@@ -15,7 +19,10 @@ const RETRY_MS = 10_000;
 
 const countedTopics: readonly Topic[] = ['health', 'listings', 'shares', 'orders'];
 
-/** Open the program with the returned `host`, which hears of its changes. Then call `begin`. */
+/**
+ * Creates the reporter. Open the member's program with the returned `host`, through which the reporter learns of changes.
+ * Then call `begin` to send the first report.
+ */
 export function collectingReporter(host: MemberHost, { main, log }: Surroundings) {
   let program: { readonly call: Call; readonly stopping: AbortSignal } | undefined;
   let trades: TradeCounts = { listings: 0, shares: 0, orders: 0, approvals: 0 };
@@ -30,7 +37,7 @@ export function collectingReporter(host: MemberHost, { main, log }: Surroundings
     if (program === undefined || program.stopping.aborted) return;
     try {
       const entries = await program.call('health.list', {});
-      // Counting the trades can wait for the network, and the news of a source must not.
+      // Counting the trades may have to wait for the network. So first report the state of the sources, with the previous trade counts.
       if (entries.length > 0) main.notify('collecting', { ...trades, ...reportOf(entries) });
       trades = await tradesOf(program.call);
       main.notify('collecting', { ...trades, ...reportOf(entries) });
@@ -64,7 +71,7 @@ async function tradesOf(call: Call): Promise<TradeCounts> {
   const parties = [...listings.flatMap(({ buyers }) => buyers), ...subscribers, ...shares];
   return {
     listings: listings.length,
-    // A dataset is delivered once.
+    // A shared dataset is delivered only once, so its share counts only until that delivery.
     shares: shares.filter(({ state, kind, delivered }) => state !== 'ended' && (kind === 'feed' || delivered === 0)).length,
     orders: orders.filter(({ state }) => state === 'waiting' || state === 'buying').length,
     approvals: parties.filter(({ state }) => state === 'asking' || state === 'restored').length,
@@ -72,14 +79,14 @@ async function tradesOf(call: Call): Promise<TradeCounts> {
 }
 
 export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingReport, keyof TradeCounts> {
-  // What the user has paused does not count.
+  // Do not count the items that the user has paused.
   const wanted = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);
   const ofKind = (kind: string) => wanted.filter(({ about }) => about.kind === kind);
   return {
     sources: ofKind('source').length,
     feeds: ofKind('feed').length,
     subscriptions: ofKind('subscription').length,
-    // A feed that only follows its source is no second problem.
+    // If a feed is in trouble only because of its source, count the problem once, for the source.
     troubled: wanted.filter(({ health }) => health.needsAttention && health.cause !== 'source').length,
     keepsAwake: ofKind('source').some(({ name }) => name !== sampleName),
   };

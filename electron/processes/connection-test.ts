@@ -1,4 +1,7 @@
-/** A short-lived process that tests the connection to a network. It has a vault's web proxy and certificates, and gets no secret. */
+/**
+ * A short-lived process that tests whether this computer can reach the hosts in a network file.
+ * It uses the same web proxy and certificates as a profile's process would, but gets no secret.
+ */
 import { z } from 'zod';
 import { testConnection } from '../../core/services/network/connection-test.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';

@@ -1,4 +1,8 @@
-/** Runs the manager of a company's node. It keeps the roles' keys and erases the sealing key. The main process starts the roles. */
+/**
+ * Entry point of the manager process of a node, which is one company's part of a network.
+ * The manager uses the app's sealing key to unlock the keys of the node's roles (such as the validators and the storage), and then erases
+ * the sealing key. The main process starts a process for each role, which gets its keys through the `launch` call.
+ */
 import { z } from 'zod';
 import { path } from '../../core/operations/shapes.ts';
 import type { RoleName } from '../../core/services/company/node-folder.ts';

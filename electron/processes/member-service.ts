@@ -1,4 +1,7 @@
-/** What a vault and a delegate share: each opens a home, runs a member's program on it, and answers that program's operations. */
+/**
+ * Code shared by a profile's two processes: the vault, which holds the profile's keys, and the delegate, which runs its feeds and
+ * subscriptions. Each of them opens a home, runs the member's program on it, and handles that program's operations for the main process.
+ */
 
 import { z } from 'zod';
 import { addLocalRoute } from '../../core/adapters/http/connection/local-routes.ts';
@@ -24,7 +27,7 @@ export const homeConfig = z.strictObject({
   artifactFolder: path,
 });
 
-/** Returns what opening a home and its program takes. */
+/** Returns the options and callbacks that are needed to open a home and its program. */
 export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConfig>, { main, log }: Surroundings, workers?: Workers) {
   const host: MemberHost = { notify: (event, value) => main.notify(event, value), log, translate: inLanguage };
   onSlowService((notice) => log(english(notice)));
@@ -43,7 +46,10 @@ export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConf
   return { host, warnings, place, logError };
 }
 
-/** A computer often cannot reach its own public name. A stopped node gets no route, because it may run elsewhere by now. */
+/**
+ * Connects to the nodes that run on this computer through their local ports, because a computer often cannot reach its own public name.
+ * A stopped node gets no such route, because it may have moved to another computer.
+ */
 function routeToRunningNodes(main: Surroundings['main']): void {
   addLocalRoute('running nodes', async (origin) => {
     const homes = await main.call<string[]>('runningNodes', {});

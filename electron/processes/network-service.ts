@@ -1,6 +1,6 @@
 /**
- * Runs validators, a PKG or a proxy in a utility process.
- * The command line uses the same services (core/services/launch/service-home.ts).
+ * Runs one service of a hosted network in an Electron utility process: a group of validators, an authority (PKG) or a storage node (proxy).
+ * The command line runs the same services (core/services/launch/service-home.ts).
  */
 
 import { z } from 'zod';
@@ -37,7 +37,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, su
   };
   let hasFailed = false;
   const giveUp = async (error: unknown): Promise<void> => {
-    // Validators that share a ledger all report its failure.
+    // If a shared ledger fails, each of its validators reports the failure. Handle only the first report.
     if (hasFailed) return;
     hasFailed = true;
     main.notify('failed', viewOfError(error));

@@ -1,4 +1,7 @@
-/** Runs one role of a company's node, with the code of `vouchsafe node up`. */
+/**
+ * Entry point of a process that runs one role of a company's node: its front (the members' port), validators, authority or storage.
+ * The process asks the main process for its role and keys, and then runs the same code as `vouchsafe node up`.
+ */
 import { launchSchema } from '../../core/services/node-runtime/roles/context.ts';
 import { startRole } from '../../core/services/node-runtime/roles/role.ts';
 import { serviceLog } from './service-log.ts';
@@ -8,7 +11,7 @@ runService(async (_, surroundings) => {
   const launch = launchSchema.parse(await surroundings.main.call('launch', {}));
   const { services, stop } = await startRole(launch, serviceLog(surroundings, launch.role === 'authority'));
   const handlers = {
-    /** `index` is the number of a storage node's home. */
+    /** Reports the storage use of the storage node whose home is `proxy-<index>`. */
     status: async ({ index }: { readonly index: number }) => ({
       storage: (await services.get(`proxy-${index}`)?.storage?.()) ?? null,
     }),

@@ -1,4 +1,8 @@
-/** Answers main's calls by which a profile's two homes learn which readings the other has sealed, or sent without a seal. */
+/**
+ * Handlers with which the main process exchanges outlets between a profile's two homes, those of its vault and its delegate. An outlet is a
+ * share, feed or upload that sends readings out of a home. Each home needs the other's outlets to warn the user if readings of a sealed
+ * share, which only the partner may read, are also sent unsealed.
+ */
 import type { Handlers } from '../../core/services/hosting/link.ts';
 import { hasSeals, noteOutlets, outletList, reportOutlets } from '../../core/services/member/selling/shares/outlets.ts';
 import type { Member } from '../../core/services/member/work/member.ts';

@@ -1,4 +1,4 @@
-/** Entry point of the PKG's process. */
+/** Entry point of the process for a network's private key generator (PKG), the authority that admits members and issues their keys. */
 import { runNetworkService } from './network-service.ts';
 
 runNetworkService('pkg');

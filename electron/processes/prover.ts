@@ -1,4 +1,4 @@
-/** Entry point of the prover's process. */
+/** Entry point of the process that makes and verifies zero-knowledge proofs (see prover-service.ts). */
 import { startProver } from './prover-service.ts';
 import { runService } from './service-process.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Makes the scheduled backups of one network, also while the app is locked.
- * The process keeps the keys of that network's homes. It erases the sealing key, but the operator's home key opens a spare copy of it.
+ * Entry point of the process that makes one network's scheduled backups, even while the app is locked.
+ * It uses the app's sealing key to unlock the network's homes, keeps their keys, and erases the sealing key.
+ * Note that one of those keys, that of the operator's home, can still open a spare copy of the sealing key.
  */
 import { z } from 'zod';
 import type { ServiceLog } from '../../core/adapters/http/server/http-service.ts';
@@ -21,7 +22,7 @@ runService(async (config, { main, log }) => {
     main.notify('data.changed', { topics: ['operator'] });
   };
   const scheduler = new ServiceScheduler(logEvent).start();
-  // In the app, a network gains homes only while it starts, and this process starts after that.
+  // Opening the homes once is enough: in the app, a network gets new homes only while it starts, and this process starts afterwards.
   scheduleBackups(scheduler, { home, open: async () => opened, log: logEvent });
   return { handlers: {}, stop: () => scheduler.close() };
 });

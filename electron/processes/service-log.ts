@@ -1,4 +1,7 @@
-/** Passes the events of a network's service to the main process. */
+/**
+ * Creates the log function for a service of a hosted network. Every event goes to the app's log. If `notifiesOperator` is set, events that
+ * concern the operator, such as a new application, are also sent to the main process, and make the window reload.
+ */
 import type { ServiceLog } from '../../core/adapters/http/server/http-service.ts';
 import { operatorEvents } from '../operator-events.ts';
 import type { Surroundings } from './service-process.ts';

@@ -1,4 +1,7 @@
-/** Makes a service keep the spare copies of the sealing key in its home (docs/spec/app.md, "Recovery"). */
+/**
+ * Saves spare copies of the sealing key, which encrypts all of the app's secrets, in a service's home. The copies are encrypted so that the
+ * recovery phrase or a backup opens them. With them, a user who has lost the passphrase can unlock the app (docs/spec/app.md, "Recovery").
+ */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
@@ -9,17 +12,19 @@ import type { StartedService, Surroundings } from './service-process.ts';
 type Start = (config: unknown, surroundings: Surroundings) => Promise<StartedService>;
 const homeAndKey = z.object({ home: z.string(), key: z.instanceof(Uint8Array) });
 
-/** `inner` is the home's folder inside the configured one. */
+/**
+ * Wraps a service's `start` function to save the spare keys after each start. `subfolder` locates the home inside the configured folder.
+ */
 export function withSpareKeys(start: Start, inner = ''): Start {
   return async (config, surroundings) => {
     const service = await start(config, surroundings);
     const { home, key } = homeAndKey.parse(config);
     try {
-      // The process that creates a network starts before the home exists. It starts again afterwards.
+      // The home does not exist yet if this process is about to create a network. The process restarts afterwards, and saves the keys then.
       if (await HomeStore.exists(join(home, inner))) await saveSpareKeys(join(home, inner), key);
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // A full disk must not keep the user from the data.
+      // Only log the failure, because a full disk must not prevent the user from opening the data.
       surroundings.log(`saving the spare key failed, retrying at the next unlock: ${error.code}`);
     }
     return service;

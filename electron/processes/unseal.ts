@@ -1,7 +1,7 @@
 /**
- * A short-lived process that encrypts or decrypts the sealing key with a passphrase. It also opens the key's spare copies.
- * The process is separate because Argon2id would block the main process for half a second.
- * When this process exits, the memory with its copy of the passphrase is freed.
+ * A short-lived process that encrypts or decrypts the sealing key, the key to all of the app's secrets, with a passphrase. If the
+ * passphrase is lost, it opens a spare copy of that key instead. The process is separate because Argon2id would block the main process for
+ * half a second. When this process exits, the memory with its copy of the passphrase is freed.
  */
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
@@ -21,7 +21,10 @@ const spareRequest = z.union([
   z.strictObject({ homes, file: z.string(), passphrase: z.string() }),
 ]);
 
-/** Loads its modules here, because an ordinary unlock must not wait for them. */
+/**
+ * Recovers the sealing key from a spare copy, with a recovery phrase or a backup. Returns null if no copy matches.
+ * The modules are imported on demand, so they do not slow an ordinary unlock.
+ */
 async function openSpare(value: unknown): Promise<Uint8Array | null> {
   const request = spareRequest.parse(value);
   const { openSpareKey } = await import('../../core/adapters/home/spare-key.ts');

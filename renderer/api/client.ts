@@ -128,7 +128,7 @@ export function setUnsealedQuestion(question: Question | undefined): void {
   unsealedQuestion = question;
 }
 
-/** Asks the owner whether readings of a sealed share may leave without a seal. */
+/** Asks the owner whether to send readings unsealed, although they are also in a sealed share, which only the partner should read. */
 export async function agreesToUnsealed(warning: LocalizedText): Promise<boolean> {
   return (await unsealedQuestion?.(warning)) ?? false;
 }

@@ -1,4 +1,7 @@
-/** Says which queries a window reloads when a topic changes. Each entry is the beginning of channel names. */
+/**
+ * When data changes, the main process sends the window a list of topics.
+ * This table says which cached queries the window reloads for each topic. Each entry is a prefix of channel names.
+ */
 import type { Topic } from '../../core/operations/shapes.ts';
 
 export const channelsOf: Record<Topic, readonly string[]> = {
@@ -21,7 +24,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   shares: ['share.list', 'invitation.list', 'supply.list', 'person.names'],
   orders: ['order.'],
   sources: ['source.list', 'source.get', 'source.series'],
-  // A plan reads up to 48 periods of the journal, so a change does not repeat it.
+  // The query that plans a feed is left out, because it is expensive: it reads up to 48 periods of the source's readings.
   feeds: ['feed.list', 'feed.get', 'feed.periods', 'supply.list'],
   subscriptions: ['subscription.', 'fleet.', 'customer.list'],
   delegates: ['delegate.'],

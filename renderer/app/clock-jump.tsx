@@ -1,4 +1,6 @@
-/** Asks on every screen whether the computer's date is right, after it has jumped ahead. */
+/**
+ * A warning that appears on every screen after the computer's clock has jumped ahead. It asks the user to confirm that the date is right.
+ */
 import { useEffect } from 'react';
 import { useAction, useCall } from '../api/client.ts';
 import { formatTime } from '../ui/format.ts';

@@ -1,4 +1,7 @@
-/** The lock screen's lines about what runs and what waits. They give numbers, but no names. */
+/**
+ * The notices on the lock screen that say how much background work, such as sources, feeds and shares, is running, has stopped, or waits
+ * for the user. Anybody can see the lock screen, so the notices give numbers but no names.
+ */
 import type { CollectingCounts } from '../../electron/views.ts';
 import { Notice } from '../ui/index.ts';
 import styles from './shell.module.css';

@@ -1,4 +1,7 @@
-/** The lock screen's offer to start at login, and to continue without the user where the keychain alone unlocks. */
+/**
+ * A checkbox on the lock screen that makes the app start at login, offered to users who host a network or run background work.
+ * If the app has no passphrase and the system's keychain alone unlocks it, the checkbox also lets that work resume without the user.
+ */
 import { useState } from 'react';
 import { useAction } from '../api/client.ts';
 import { Checkbox, ErrorPanel } from '../ui/index.ts';

@@ -1,4 +1,7 @@
-/** The lock screen. It shows no user data. It asks for the passphrase by itself, and offers a way back in without it. */
+/**
+ * The lock screen, which shows no user data.
+ * It opens the passphrase prompt automatically when the user returns, and offers recovery if the passphrase or the keychain is lost.
+ */
 import { useEffect, useRef, useState } from 'react';
 import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { errorViewOf, useAction } from '../api/client.ts';

@@ -1,4 +1,7 @@
-/** Shows on every screen why the app could not send the application, use an admission, or enrol or renew the pseudonyms. */
+/**
+ * A notice on every screen about a problem with the profile's membership in its network. It says why the app could not send the application
+ * to join, use an invitation's admission, or enrol or renew the profile's pseudonyms (its accounts on the chain).
+ */
 import { useAction, useCall } from '../api/client.ts';
 import { ErrorPanel, Notice } from '../ui/index.ts';
 import styles from './shell.module.css';
@@ -20,7 +23,7 @@ export function MembershipProblem() {
     );
   }
   if (!identity?.problem) return null;
-  // The connection's own notices name the host that does not answer.
+  // A neutral notice is enough here, because the notices about the connection already name the unreachable host.
   if (identity.state === 'sending' && identity.problem.code === 'SERVICE_UNREACHABLE')
     return (
       <div className={styles.failing}>

@@ -1,4 +1,7 @@
-/** Says in one line that the network does not answer. It offers the details, or starts the network if that is this app's own. */
+/**
+ * A one-line banner that appears when the network does not respond. Its button opens the connection details.
+ * If this app hosts the network and it is stopped, the button starts the network instead.
+ */
 import { Check, CloudOff, Copy, Play } from 'lucide-react';
 import { useState } from 'react';
 import { connectionParts, explainParts } from '../../core/operations/connection.ts';

@@ -1,4 +1,7 @@
-/** Says on every screen if the data from the network is old or incomplete, and why. */
+/**
+ * Notices on every screen that the displayed data may be out of date or incomplete, for example because the network is unreachable, or
+ * because the app is still reading the chain or restoring a profile.
+ */
 import { useEffect, useState } from 'react';
 import { useCall } from '../api/client.ts';
 import { formatDistance, formatTime } from '../ui/format.ts';
@@ -32,7 +35,7 @@ export function OldData() {
         <Notice kind="danger">{t('old.stopped')}</Notice>
       </div>
     );
-  // The notice of the restore gives the reason.
+  // The network was restored from a backup, and `RestoreNotice` already explains that.
   if (restore === 'checking' || restore === 'needs-consent') return null;
   const age =
     checkedAtMs === null

@@ -37,7 +37,10 @@ export function Palette({ isOpen, onClose, onTasks }: PaletteProps) {
   );
 }
 
-/** The focus belongs to an id. The first result always has the same one, so the focus stays on top when slower lists arrive. */
+/**
+ * Returns a result's id. The menu tracks its focus by id, so the first result always gets the same id.
+ * The focus then stays on top when slower lists arrive.
+ */
 function idOf(name: string, section: number, place: number): string {
   return section === 0 && place === 0 ? 'first' : `${name}-${place}`;
 }

@@ -1,4 +1,7 @@
-/** Shows the links and invitations that the user has opened. A link that cannot open yet says what it waits for. */
+/**
+ * Asks the user what to do with the links and invitations that they have opened, one at a time.
+ * If a link cannot be followed yet, a notice says what is missing: a profile, the operator's approval, or the buyer role.
+ */
 
 import { useState } from 'react';
 import { useLocation } from 'wouter';

@@ -13,7 +13,9 @@ export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
 export const routeOfFeed = ({ name, listingId, state }: Pick<FeedView, 'name' | 'listingId' | 'state'>) =>
   feedRoute(state === 'ended' ? listingId : name);
 export const fleetRoute = (name: string) => `/received/fleet/${routePart(name)}`;
-/** Returns the route of what a customer supplies, given the invitation's id or the fleet's name. */
+/**
+ * Returns the route of the page on which a customer supplies machines to a maker's fleet, given the invitation's id or the fleet's name.
+ */
 export const supplyRoute = (supply: string) => `/shares/fleet/${routePart(supply)}`;
 export const shareRoute = (shareId: string, side: AboutView['side']) => `/shares/${side === 'owner' ? '' : 'received/'}${shareId}`;
 

@@ -1,4 +1,7 @@
-/** Offers the ways back in after a forgotten passphrase or a lost keychain: the 24 words, a backup, or starting over. */
+/**
+ * The dialog for a user who cannot unlock the app, because the passphrase is forgotten or the system's keychain is lost.
+ * It offers to unlock with the 24-word recovery phrase or a backup, or to start over with an empty installation.
+ */
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import { useAction, useCall } from '../api/client.ts';

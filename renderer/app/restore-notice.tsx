@@ -1,4 +1,7 @@
-/** Says on every screen that the network was restored from a backup. */
+/**
+ * Notices that the network has been restored from a backup, which loses everything recorded after that backup.
+ * Members get a link to the details, and the operator gets a reminder of what to repeat.
+ */
 
 import { useLocation } from 'wouter';
 import { useReconciliation } from '../features/network/reconciliation.ts';
@@ -28,7 +31,7 @@ export function RestoreNotice() {
   );
 }
 
-/** Tells the operator of a restored network what to repeat, until its next backup. */
+/** Reminds the operator of a restored network which steps to repeat. The notice stays until the network's next backup. */
 export function OperatorRestoreNotices() {
   const t = useTexts('restore');
   const language = useLanguage();

@@ -82,7 +82,10 @@ const salesScreens = ['my-offers', 'earnings'];
 /** The operator's first screen. */
 export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
 
-/** Returns the screens of a trader, or of the operator if `trader` is null. Without coins, the screens of sales are unlisted. */
+/**
+ * Returns the screens of a trader, or of the operator if `trader` is null.
+ * If the trader only shares for free (`usesCoins` is false), the rail does not list the screens for offers and earnings.
+ */
 export function screensFor(trader: ProfileView | null, usesCoins = true): readonly Screen[] {
   const shown: Record<RouteGroup, boolean> = {
     top: trader !== null,

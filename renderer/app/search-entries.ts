@@ -105,7 +105,8 @@ export function useThings(search: string, limit: number): { readonly sections: S
   const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
   const flows = useFlows(search);
   const setUp = useSetUpEntries().filter(({ label }) => matches(search, label));
-  // The help's text has most words. Search it last, or a quick Enter would open it before the member's own entries arrive.
+  // Search the help last, because it matches almost any word.
+  // Otherwise a quick Enter would open a help page before the member's own entries have loaded.
   const help = useHelpEntries(search, !isAsking && !flows.isLoading);
   const isLoading = isAsking || flows.isLoading || help.isLoading;
   const nameOf = usePersonName();

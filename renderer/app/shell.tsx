@@ -135,7 +135,10 @@ function Frame() {
   );
 }
 
-/** Returns what to show if the profile lacks the screen of `path`. A link offers the missing role, but a switch of profiles leads Home. */
+/**
+ * Returns what to show if the profile has no screen for `path`. If the user followed a link there, the page offers to add the missing role.
+ * If the user has just switched profiles, it redirects to Home.
+ */
 function useFallback(path: string) {
   const t = useTexts('app');
   const trader = useTrader();
@@ -154,7 +157,10 @@ function useFallback(path: string) {
   );
 }
 
-/** A transfer of coins causes no event, so the frame asks for the balance. It asks more often while a member waits for the first coins. */
+/**
+ * Polls the profile's balance, because an incoming transfer of coins causes no event.
+ * It polls more often while a new member waits for the first coins.
+ */
 function useIncomingCoins(enabled: boolean): void {
   const pseudonyms = useCall('identity.get', {}, { enabled }).data?.pseudonyms ?? [];
   const isWaiting = pseudonyms.length > 0 && pseudonyms.every(({ balance }) => balance !== null && roundsToZero(balance));

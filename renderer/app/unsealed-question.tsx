@@ -1,4 +1,7 @@
-/** Asks the owner before the readings of a sealed share leave without a seal. One dialog serves every step that sends readings. */
+/**
+ * The dialog that asks an owner before readings of a sealed share are also sent unsealed. Only the partner can read a sealed share, whereas
+ * the network's operator can read unsealed data. This one dialog serves every action that sends readings (see `call` in api/client.ts).
+ */
 import { useEffect, useState } from 'react';
 import type { LocalizedText } from '../../electron/language.ts';
 import { setUnsealedQuestion } from '../api/client.ts';
@@ -15,7 +18,7 @@ export function UnsealedQuestion() {
   const inWords = useLocalizedText();
   const [questions, setQuestions] = useState<readonly Question[]>([]);
   useEffect(() => {
-    // A lock or another profile ends the open questions with a no.
+    // This component unmounts when the app locks or the profile changes. All open questions are then answered with no.
     const gone = Promise.withResolvers<boolean>();
     const ask = (warning: LocalizedText) => new Promise<boolean>((resolve) => setQuestions((open) => [...open, { warning, resolve }]));
     setUnsealedQuestion((warning) => Promise.race([ask(warning), gone.promise]));

@@ -1,4 +1,7 @@
-/** Reads the text of a number field. A number that does not fit is refused, and never rounded or moved into the range. */
+/**
+ * Parses and validates the text of a number field.
+ * A number that is out of range or has too many decimal places is refused, and never clamped or rounded.
+ */
 import type { DecimalMark } from '../../core/dataset/decimal.ts';
 import { readNumber } from '../../core/dataset/typed/numbers.ts';
 import { refusal, type Typed } from '../../core/dataset/typed/typed.ts';

@@ -1,11 +1,15 @@
-/** Arranges a request's conditions as one row for each column. With a dry run, each condition also has the owner's own value. */
+/**
+ * Prepares the conditions of a buyer's request for display, as one row for each requested column. In a request, a column is called a slot,
+ * and a single bound on it is a claim. A lower and an upper bound are combined into a range that can be drawn. If the owner has checked its
+ * data against the request (a dry run), each condition also gets the value found in that data.
+ */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { DryRunView, RequirementWordsView } from '../../core/operations/requests.ts';
 import { boundOf } from '../../core/proofs/conditions/words.ts';
 import { boundText, type Claim, commonClaims, figureText, foundText, ranges, type Slot, type Translate } from './requirement-sentence.ts';
 
-/** A stretch of a row's scale, from 0 to 1. An asked stretch reaches 0 or 1 only if it has no bound on that side. */
+/** An interval on a row's drawn scale, which runs from 0 to 1. A requested interval reaches 0 or 1 only if it has no bound on that side. */
 export type Stretch = readonly [number, number];
 
 /** One claim, or the two claims that bound a range. */
@@ -13,21 +17,21 @@ export interface Condition {
   readonly claims: readonly Claim[];
   readonly label: string;
   readonly asked: string;
-  /** Null without a dry run. */
+  /** Whether the owner's data meets the condition. Null without a dry run. */
   readonly holds: boolean | null;
   readonly yours: string | null;
   readonly drawn: { readonly asked: Stretch; readonly yours: Stretch | null } | null;
 }
 
 export interface ConditionRow {
-  /** The position of the requested column. Null for the row that has what all number columns share. */
+  /** The position of the requested column. Null for the extra row with the conditions that all numeric columns share. */
   readonly place: number | null;
   readonly slot: Slot;
   readonly name: string;
   readonly conditions: readonly Condition[];
 }
 
-/** A claim and its result. `unit` is the unit of the owner's column. */
+/** A claim with its result from the dry run. `unit` is the unit of the owner's column. */
 interface Side {
   readonly claim: Claim;
   readonly tried: DryRunView['slots'][number]['claims'][number] | undefined;
@@ -52,9 +56,9 @@ export function conditionRows(words: RequirementWordsView, translate: Translate,
   const numbers = words.slots.filter(({ kind }) => kind === 'number');
   const ofNumbers = sides.filter((_, place) => words.slots[place]?.kind === 'number').flat();
   const common = [...commonClaims(numbers.length > 1 ? numbers : []).values()];
-  // Without a dry run, a column that has only shared conditions would get an empty row.
+  // Without a dry run, do not move the shared conditions to an extra row if a column's own row would then be empty.
   const leavesEmptyRow = numbers.some(({ claims }) => claims.length === common.length);
-  // A shared condition that one column misses stays in each row, where the owner sees which column that is.
+  // If any column fails a shared condition, keep that condition in each column's row, so the owner can see which column fails.
   const shared = common
     .map((each) => ofNumbers.filter(({ claim }) => isSame(claim, each)))
     .filter((group) => (trial === undefined ? !leavesEmptyRow : group.every(({ tried }) => tried?.holds)));
@@ -62,7 +66,7 @@ export function conditionRows(words: RequirementWordsView, translate: Translate,
     const own = (sides[place] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
     const conditions = conditionsOf(slot, own, wording);
-    // The unit is a condition too. Without a range, no bound shows it.
+    // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
     const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
     return { place, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
   });

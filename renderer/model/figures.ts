@@ -3,7 +3,7 @@ import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
 const formats = new Map<string, Intl.NumberFormat>();
 
-/** Creating a format is slow, and a table formats thousands of cells while it scrolls. */
+/** Returns a cached `Intl.NumberFormat`. Creating one is slow, and a table formats thousands of cells while it scrolls. */
 export function numberFormat(language: string, options: Intl.NumberFormatOptions = {}): Intl.NumberFormat {
   const key = language + JSON.stringify(options);
   const format = formats.get(key) ?? new Intl.NumberFormat(language, options);

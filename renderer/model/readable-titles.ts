@@ -1,16 +1,25 @@
-/** Suggests column titles for a source's series. Titles become public, so each has as little of its topic or path as tells it apart. */
+/**
+ * Suggests readable column titles for a machine's series (its sensors), whose names are technical paths such as MQTT topics.
+ * For example, `plant/press/oilTemp` becomes "Oil temp".
+ * Titles become public, so each keeps only as much of the path as is needed to distinguish it from the others.
+ */
 
 /** These parts of a name say nothing about what is measured. */
 const filler = /^(value|val|wert|data|payload|reading|pv|mqtt_consumer)$/i;
-/** A dot between digits belongs to a number, and the slash of `km/h` to a unit. */
+/**
+ * Matches the dots and slashes that separate the parts of a path.
+ * A dot inside a number and the slash in a unit such as `km/h` do not count.
+ */
 const separator = /\/(?!(?:s[2²]?|min|h|kg|m[23²³])[)\]]?$)|(?<!\d)\.(?! )|\.(?![\d ])/;
-/** An axis or a phase, such as `x` or `L1`, means nothing alone. */
+/**
+ * Matches a last part that means nothing alone, such as the axis `x` or the phase `L1`. The title then also includes the part before it.
+ */
 const suffix = /^(\p{L}?\d*|min|max|avg|mean|rms)$/iu;
 
 /** Returns the parts of a name, from the most to the least specific. */
 function partsOf(name: string, kind: string): string[] {
   const split = (path: string) => path.split(separator).reverse();
-  // The line protocol gives `measurement.field`, followed by tags such as the host.
+  // A name from InfluxDB's line protocol has the form `measurement.field`, followed by tags such as the host.
   const [path = '', ...tags] = kind === 'influx' ? name.split(/(?<=\..*) /) : [name];
   const topicsFirst = tags.toSorted((left, right) => Number(right.includes('/')) - Number(left.includes('/')));
   const parts = [path, ...topicsFirst].flatMap(split).map(wordsOf);
@@ -38,7 +47,10 @@ function titleOf(parts: readonly string[], all: readonly (readonly string[])[]):
   return shown.join(' ').replace(/^\p{Ll}(?!\p{Lu})/u, (letter) => letter.toUpperCase());
 }
 
-/** Returns a different title for each series, and none of `taken`. `kind` is the source's. A file's column names are titles already. */
+/**
+ * Returns a unique title for each series, avoiding the titles in `taken`. `kind` is the kind of source, such as `influx` or `folder`.
+ * Column names from a folder's files are usually readable already, and are kept unless they look like paths.
+ */
 export function readableTitles(names: readonly string[], kind: string, taken: readonly string[] = []): string[] {
   const all = names.map((name) => partsOf(name, kind));
   const used = new Set(['time', ...taken].map((title) => title.trim().toLowerCase()));

@@ -1,4 +1,7 @@
-/** Formats a request's conditions as one line, for lists and saved notes: "Every Pressure (bar) between 0 and 3.5, no value missing." */
+/**
+ * Formats the conditions of a buyer's request as one sentence, for lists and saved notes: "Every Pressure (bar) between 0 and 3.5, no value
+ * missing." Each requested column is called a slot, and each bound on a column is a claim.
+ */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { RequirementWordsView } from '../../core/operations/requests.ts';
@@ -97,7 +100,7 @@ function slotClauses(
     parts.push(share === undefined ? say('category', { column, value: text }) : say('mostly', { column, value: text, share }));
   }
   for (const claim of left) {
-    // A count of times is a count of rows, and people read it as that.
+    // A minimum number of values in the time column is a minimum number of rows, so word it that way.
     if (slot.kind === 'time' && claim.fact === 'values' && 'atLeast' in claim) {
       parts.push(say('rows', { rows: figureText(claim, '', language) }, Number(boundOf(claim))));
       continue;

@@ -1,16 +1,19 @@
-/** Puts any text into one segment of a route. The router decodes some percent signs itself, so a tilde stands for them. */
+/**
+ * Encodes any text, such as a name, as one segment of a route, and decodes it again.
+ * The encoding is URL encoding with `~` instead of `%`, because the router would decode some percent escapes itself.
+ */
 
 export function routePart(text: string): string {
   return encodeURIComponent(text.toWellFormed()).replaceAll('~', '%7E').replaceAll('%', '~');
 }
 
-/** Returns null if `routePart` cannot have made this segment. */
+/** Decodes a segment that `routePart` produced. Returns null if the segment is missing or malformed. */
 export function textOfPart(part: string | undefined): string | null {
   if (part === undefined) return null;
   try {
     return decodeURIComponent(part.replaceAll('~', '%'));
   } catch {
-    // A malformed route names nothing.
+    // Treat a segment with invalid escapes like a missing one.
     return null;
   }
 }

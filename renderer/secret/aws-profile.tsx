@@ -1,4 +1,7 @@
-/** Asks which AWS profile a bucket may use. The field starts empty, so a stray key press confirms nothing. */
+/**
+ * The form in which the user names the AWS profile whose credentials Vouchsafe may use for an S3 bucket.
+ * It appears in the separate window for secrets. The field starts empty, so an accidental key press cannot approve a profile.
+ */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';

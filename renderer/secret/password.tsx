@@ -1,4 +1,7 @@
-/** Asks for a machine's password, a bucket's secret key or a webhook's URL. A password may be empty: some brokers know only names. */
+/**
+ * The form in the separate window for secrets that asks for a machine's password, an S3 bucket's secret key or a webhook's URL.
+ * It accepts an empty password, because some MQTT brokers use only user names.
+ */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';

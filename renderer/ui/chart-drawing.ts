@@ -1,4 +1,7 @@
-/** What all charts share: their axes, their shaded areas, and how they follow the size and the theme. */
+/**
+ * Helpers that all of the app's uPlot charts share.
+ * They build the axes, shade areas of the plot, and keep a chart in step with its container's size and the colour theme.
+ */
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Language } from '../../core/operations/shapes.ts';
@@ -36,7 +39,10 @@ export function mountPlot(element: HTMLElement, create: (size: { width: number; 
   };
 }
 
-/** Times are in seconds. The default zone is that of this computer. */
+/**
+ * Returns the options for the x-axis and the y-axis. Times are in Unix seconds.
+ * Without `zone`, they are shown in this computer's time zone.
+ */
 export function chartAxes(isTime: boolean, language: Language, zone: string | undefined): [x: uPlot.Axis, y: uPlot.Axis] {
   const grid = { stroke: token('--chart-grid'), width: 1 };
   const axis = { stroke: token('--text-quiet'), grid, ticks: { ...grid, size: 4 }, font: axisFont() };
@@ -72,7 +78,7 @@ export function valuesShown(least: number | null, greatest: number | null, bound
   return uPlot.rangeNum(Math.min(least, ...near), Math.max(greatest, ...near), 0.1, true);
 }
 
-/** Shades the plot between two values of one axis. Null reaches to the edge. */
+/** Shades the plot between two values of one axis. If one end is null, the shading extends to that edge. */
 export function shade(plot: uPlot, axis: 'x' | 'y', ends: readonly [number | null, number | null], colour: string): void {
   if (ends.every((end) => end === null)) return;
   const { ctx, bbox } = plot;

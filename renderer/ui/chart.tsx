@@ -58,7 +58,7 @@ export interface PeriodChartProps extends ChartProps {
   readonly action: ReactNode;
 }
 
-/** A low chart on which the user drags a period. */
+/** A chart of reduced height, on which the user selects a time range by dragging. */
 export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
   const unit = unitForPeople(props.unit ?? '');
   const { place } = usePlot({ ...props, unit }, (range) => onPeriod(...range));
@@ -148,7 +148,7 @@ function appearance({
   const line = (label: string, index: number): uPlot.Series => ({
     label,
     stroke: token('--chart-line'),
-    // The edges of a band are faint if it has a line within.
+    // If the band has a line for the mean, draw its minimum and maximum with thin lines.
     width: lines.length === 3 && index < 2 ? 0.25 : 1.25,
     points: { show: isSparse, size: 5 },
     value: (_, shown) => (shown === null ? '–' : `${formatNumber(shown, language)} ${unit}`),

@@ -65,7 +65,7 @@ function Grid<Row>({
     count: rows.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeights[density],
-    // Measured heights belong to rows, not to places. Otherwise a new row would shift them to its neighbours.
+    // Key the measured heights by row and not by index. Otherwise inserting a row would assign the heights to the wrong rows.
     getItemKey: (index) => (rows[index] === undefined ? index : rowKey(rows[index])),
     overscan,
     useFlushSync: false,
@@ -139,7 +139,8 @@ function Grid<Row>({
               }}
               onClick={(event) => {
                 setActive(item.index);
-                // React also brings the clicks in a row's open menu here.
+                // Ignore clicks on controls, and clicks in a row's open menu.
+                // The menu is outside the row in the DOM, but React still bubbles its events to the row.
                 const target = event.target as HTMLElement;
                 if (event.currentTarget.contains(target) && !target.closest('button, a, input, label')) onOpen?.(row);
               }}

@@ -1,4 +1,4 @@
-/** Tells columns with equal names apart. */
+/** A dataset can have several columns with the same name. This hook makes their labels unique for lists and tables. */
 import { useTexts } from '../app/texts.ts';
 
 /** Returns a function that gives each column its name. A name that occurs more than once also gets the number of its column. */

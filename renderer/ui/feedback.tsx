@@ -13,7 +13,10 @@ import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import styles from './feedback.module.css';
 
-/** True on the screens of owners and buyers. For an operator, a network that does not answer is a fault. */
+/**
+ * Whether an unreachable network is shown as a plain notice instead of an error.
+ * True on the screens of owners and buyers, who can work offline. For an operator, an unreachable network is a fault.
+ */
 export const OfflineIsNormal = createContext(false);
 
 export interface ErrorPanelProps {
@@ -67,7 +70,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
   );
 }
 
-/** Says calmly what a cancelled step leaves behind. */
+/** A plain notice that says that a step was cancelled, and what this means for the user's data. */
 function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorViewOf>; readonly onRetry?: () => void }) {
   const t = useTexts('ui');
   const inWords = useLocalizedText();
@@ -85,7 +88,7 @@ function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorVi
   );
 }
 
-/** Says calmly that something needs the network. The hosts and the remedy are one click away. */
+/** A plain notice that says that an action needs the network. The unreachable hosts and the remedy are in a collapsed section. */
 function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly onRetry: (() => void) | undefined }) {
   const t = useTexts('ui');
   const inWords = useLocalizedText();

@@ -132,7 +132,10 @@ export interface NumberFieldProps extends Omit<FieldProps, 'problem'>, NumberBou
   readonly suffix?: string;
 }
 
-/** React Aria's number field is not used, because it drops separators and clamps: it reads "2,5" as 25 in English. */
+/**
+ * A text field for a number, with buttons to step up and down. React Aria's number field is not used, because it silently drops separators
+ * and clamps the value. For example, it reads "2,5" as 25 in English.
+ */
 export function NumberField({ initial, onChange, min, max, decimals = 0, ...field }: NumberFieldProps) {
   const t = useTexts('ui');
   const language = useLanguage();

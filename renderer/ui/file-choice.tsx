@@ -1,4 +1,4 @@
-/** A button that chooses one file, beside the name of the chosen one. */
+/** A button that opens the file dialog for a single file, and shows the name of the chosen file beside it. */
 import type { RequestOf } from '../../electron/ipc-contract.ts';
 import type { FileView } from '../../electron/views.ts';
 import { useAction } from '../api/client.ts';

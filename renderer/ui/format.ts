@@ -4,7 +4,7 @@ import type { Language } from '../../core/operations/shapes.ts';
 import { localeOf } from '../../electron/language.ts';
 import { localDecimal, numberFormat } from '../model/figures.ts';
 
-/** Formats an amount in wei as rounded coins. An input field needs the exact `typedCoins`. */
+/** Formats an amount in wei as rounded coins. For an input field, use `typedCoins`, which does not round. */
 export function formatCoins(amount: string, language: Language = 'en'): string {
   return localDecimal(roundedCoins(amount), localeOf[language]);
 }
@@ -21,11 +21,11 @@ export function formatNumber(value: number, language: Language): string {
 }
 
 /**
- * Formats a mean or a converted value, whose digits may never end. A rounded value begins with "≈".
- * It keeps its whole part, and enough digits to place it within a range of the width `spread`.
+ * Formats a computed value, such as a mean or a converted reading, which may have endless digits. A rounded result begins with "≈".
+ * It keeps its integer part, and enough digits to distinguish values within a range of the width `spread`.
  */
 export function formatComputed(value: number, language: Language, spread = 0): string {
-  // Readings that cancel each other out leave only the noise of floating point.
+  // When positive and negative readings cancel out, only a floating-point error remains. Show it as zero.
   if (Math.abs(value) < spread * 1e-14) return formatNumber(0, language);
   const rounded = (digits: number) => Number(value.toPrecision(Math.min(15, digits)));
   if (rounded(10) === rounded(14)) return formatNumber(rounded(14), language);

@@ -48,7 +48,7 @@ const charactersMax = 40;
 /** How many characters longer than its ISO 8601 form a shown time can be. */
 const timeGrowth = 5;
 
-/** The table fills its parent. It keeps the pages that it has loaded, so other rows need another `key`. */
+/** The table fills its parent. It caches the pages that it has loaded, so pass a new React `key` when the data changes. */
 export function PagedTable({ headers, ...props }: PagedTableProps) {
   const labels = useDistinctNames()(headers.map(({ label }, place) => ({ name: label, number: place + 1 })));
   return <Pages {...props} headers={headers.map((header, place) => ({ ...header, label: labels[place] as string }))} />;

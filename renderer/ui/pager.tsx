@@ -1,4 +1,7 @@
-/** Shows a long list page by page. The member's program searches, filters and sorts the whole list (core/operations/page.ts). */
+/**
+ * Pagination for long lists: `usePage` fetches one page, and `Pager` shows the navigation buttons.
+ * The backend searches, filters and sorts the whole list (core/operations/page.ts).
+ */
 import type { UseQueryResult } from '@tanstack/react-query';
 import { ChevronLeft, ChevronRight, ChevronsLeft, ChevronsRight } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -13,7 +16,7 @@ import styles from './pager.module.css';
 const PAGE_SIZE = 50;
 
 export interface PagerProps {
-  /** Tells several pagers on one screen apart. */
+  /** The accessible name, which distinguishes several pagers on one screen. */
   readonly label?: string;
   readonly offset: number;
   readonly limit: number;

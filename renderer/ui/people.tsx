@@ -1,4 +1,8 @@
-/** Shows members by their confirmed name, by the private name that the user gave them, by an unconfirmed name, or by their pseudonym. */
+/**
+ * Displays the members of a network, who are identified by pseudonyms (addresses). A member can have three kinds of names: a confirmed
+ * name, which the network's authorities have checked; a private name, which the user has given it; and an unconfirmed name, which the
+ * member stated in an invitation. A member without a name appears as, for example, "Owner 46AF".
+ */
 import { BadgeCheck } from 'lucide-react';
 import type { ConfirmedNameView } from '../../core/operations/confirmed-names.ts';
 import type { RoleName } from '../../core/operations/shapes.ts';
@@ -51,7 +55,10 @@ export function usePersonName(): (address: string, side?: RoleName) => string {
   };
 }
 
-/** Only a confirmed name has this seal. The name is never cut, because two names may differ only in their ends. */
+/**
+ * Shows a confirmed name with a check mark, which no other kind of name gets.
+ * The name is never truncated, because two names may differ only at the end.
+ */
 export function ConfirmedName({ name, privateName }: { readonly name: string; readonly privateName?: string | undefined }) {
   const t = useTexts('names');
   return (
@@ -65,7 +72,7 @@ export function ConfirmedName({ name, privateName }: { readonly name: string; re
   );
 }
 
-/** A long name is cut, so that it cannot push its note out of sight. */
+/** Shows a name with a note that it is unconfirmed. A long name is truncated, so it cannot push that note out of sight. */
 function UnconfirmedName({ name }: { readonly name: string }) {
   const t = useTexts('names');
   return (

@@ -17,7 +17,7 @@ export function SaveStatement({
   label,
   totals,
 }: {
-  /** A function loads a long statement only when the user saves it. */
+  /** The statement, or a function that loads it. Pass a function for a long statement, so it is loaded only when the user saves it. */
   readonly statement: Source;
   readonly kind?: ButtonKind;
   /** The button's name, if the file is not a statement for bookkeeping. */
@@ -30,7 +30,8 @@ export function SaveStatement({
   const saving = useMutation({
     async mutationFn({ format, chosen }: { format: Format; chosen: Source }) {
       const loaded = typeof chosen === 'function' ? await chosen() : chosen;
-      // A PDF has one line for each feed. The single trades could fill a thousand pages.
+      // If the statement has a letter, its PDF shows only the summary with one line per feed.
+      // The individual trades could fill a thousand pages.
       const rows = format === 'pdf' && loaded.letter ? [] : loaded.rows;
       const { path } = await call('file.saveStatement', { format, statement: { ...loaded, rows, language } });
       if (path !== null) toast({ kind: 'success', text: t(format === 'html' ? 'statement.saved-html' : 'statement.saved', { path }) });

@@ -1,9 +1,9 @@
-/** Delays a value until the user pauses. */
+/** A React hook that debounces a value, for example to search only after the user has stopped typing. */
 import { useEffect, useMemo, useState } from 'react';
 
 const PAUSE_MS = 300;
 
-/** Returns the latest value that stayed the same for a moment. The value must be plain JSON. */
+/** Returns the latest value that has stayed unchanged for `PAUSE_MS`. Values are compared as JSON, so they must be serializable. */
 export function useSettled<Value>(value: Value): Value {
   const text = JSON.stringify(value);
   const [settled, setSettled] = useState(text);

@@ -39,7 +39,8 @@ function outlineOf(ranges: readonly Range[]): string {
   let back: string[] = [];
   for (const [part, range] of [...ranges, null].entries()) {
     if (range !== null) {
-      // The band joins the middles of the buckets. It reaches the edge beside a gap, so that a single bucket is visible.
+      // The band connects the centres of the buckets.
+      // Next to a gap it extends to the bucket's edge, so an isolated bucket is still visible.
       const places = [...(ranges[part - 1] ? [] : [part]), part + 0.5, ...(ranges[part + 1] ? [] : [part + 1])];
       const ends = places.map((place) => (place * step).toFixed(2));
       way.push(...ends.map((end) => `${end} ${height(range[1])}`));

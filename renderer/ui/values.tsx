@@ -15,7 +15,10 @@ import { type PricedAt, useWorth } from './worth.tsx';
 export interface AmountProps {
   readonly wei: string;
   readonly sign?: boolean;
-  /** Adds what a price is worth at this time. A sum of past trades has no single rate, and uses `Total` or `worth` instead. */
+  /**
+   * Also shows the value in currency, at the rate of this time.
+   * A sum of past trades has no single rate, so use `Total` or `worth` for it instead.
+   */
   readonly at?: PricedAt | undefined;
   readonly worth?: string | null;
   /** Puts the money on a second line, for a narrow column. */
@@ -109,7 +112,7 @@ export function Count({ value }: { readonly value: number }) {
 }
 
 export interface CopyableProps {
-  /** Shows the icon also without a pointer over it, for content that looks like plain text. */
+  /** Always shows the copy icon, and not only on hover. Use this for content that looks like plain text. */
   readonly showsIcon?: boolean;
   readonly text: string;
   /** Tells screen readers what the button copies, such as "Address". */

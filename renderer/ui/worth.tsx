@@ -1,4 +1,7 @@
-/** Shows what coins are worth in the network's currency. Without a rate, nothing is shown. */
+/**
+ * Members pay in the network's coins, and the operator can set rates that convert coins to a real currency. These helpers format an
+ * amount's value in that currency. Amounts are given in wei, and one coin is 10^18 wei. If no rate applies, only the coins are shown.
+ */
 import { createContext, useContext } from 'react';
 import type { Language } from '../../core/operations/shapes.ts';
 import { type Rates, worthOf } from '../../core/sharing/rates.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads the keys that an AWS profile stores. Import this file only where a bucket is used.
- * The SDK's own provider for profiles would also run programs, assume roles and ask a metadata service.
+ * Reads the access keys of an AWS profile from the user's AWS configuration files. We avoid the SDK's own credential provider, because it
+ * would also run programs, assume roles and contact a metadata service. Import this file only where an S3 bucket is used.
  */
 import { loadSharedConfigFiles } from '@smithy/core/config';
 import { type BucketKeys, bucketKeys } from './bucket-settings.ts';
@@ -8,7 +8,7 @@ import { type BucketKeys, bucketKeys } from './bucket-settings.ts';
 /** Returns null if the files cannot be read, or have no well-formed keys for this profile. */
 export async function keysOfProfile(name: string): Promise<BucketKeys | null> {
   const { credentialsFile, configFile } = await loadSharedConfigFiles({ ignoreCache: true });
-  // A token fits only its own keys, so the two files are not merged.
+  // Take all values from one of the two files, because a session token is valid only with its own keys.
   const stored = [credentialsFile[name], configFile[name]].find((profile) => profile?.aws_access_key_id !== undefined);
   const keys = bucketKeys.safeParse({
     accessKeyId: stored?.aws_access_key_id,

@@ -1,4 +1,7 @@
-/** Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the AWS SDK is large. */
+/**
+ * Lets a storage node keep its blobs (files that are named by their SHA-256 hash) in an S3-compatible bucket instead of on its disk.
+ * Import this file only where a bucket is used, because the AWS SDK is large.
+ */
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
@@ -52,7 +55,7 @@ export class BucketBlobStore implements BlobStore {
     await rm(path);
   }
 
-  /** If the object is missing, Amazon's S3 reports success, but Google's storage answers 404. */
+  /** Deletes a blob. A missing blob is no error: Amazon's S3 reports success for it, and we ignore the 404 that Google's storage sends. */
   async remove(sha256: Hex): Promise<void> {
     await this.#client.send(new DeleteObjectCommand(this.#object(sha256))).catch(this.#failUnlessMissing);
   }
@@ -61,7 +64,10 @@ export class BucketBlobStore implements BlobStore {
     this.#client.destroy();
   }
 
-  /** HEAD gets the same empty 404 for a missing object and a missing bucket. The answer to GET names the cause, and needs no other right. */
+  /**
+   * Checks that a blob is really missing, because HEAD gets the same empty 404 for a missing object and a missing bucket.
+   * The response to GET names the cause, and needs no further permission.
+   */
   #confirmMissing(sha256: Hex): Promise<number | null> {
     return this.#client.send(new GetObjectCommand(this.#object(sha256))).then(({ Body, ContentLength }) => {
       // The object has arrived since the HEAD request.

@@ -21,11 +21,11 @@ async function credentialsOf(settings: ServiceSettings) {
   const keys = settings.awsProfile === undefined ? bucketKeys.parse(settings) : await keysOfProfile(settings.awsProfile);
   if (keys === null) throw Object.assign(new Error('the AWS profile has no keys'), { code: NO_PROFILE_KEYS });
   const { sessionToken, ...pair } = keys;
-  // A profile does not say when its keys expire. With this date, the SDK asks again for each request.
+  // An AWS profile does not say when its keys expire. A date in the past makes the SDK read the keys again for each request.
   return { ...pair, ...(sessionToken !== undefined && { sessionToken }), expiration: new Date(0) };
 }
 
-/** The caller must destroy the client. */
+/** Creates an S3 client. The caller must destroy it after use. */
 export function newBucketClient(settings: ServiceSettings, socketTimeout = 60_000): S3Client {
   const { endpoint, region, virtualHosted } = settings;
   const agent = newAgent({ url: endpoint });

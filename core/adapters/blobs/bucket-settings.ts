@@ -1,4 +1,7 @@
-/** Validates what a user enters for an S3-compatible service. */
+/**
+ * Validates the settings that a user enters to reach a bucket of an S3-compatible service: endpoint, region and credentials.
+ * The credentials are either access keys or the name of an AWS profile, never both.
+ */
 import { z } from 'zod';
 import { regionOf } from '../../base/bucket-region.ts';
 import { sessionTokenLengthMax } from '../../base/limits.ts';
@@ -36,11 +39,14 @@ export const serviceSettings = z
   );
 export type ServiceSettings = z.infer<typeof serviceSettings>;
 
-/** The reason of a failed request whose AWS profile has no keys. */
+/** The error code of a request that failed because its AWS profile has no keys. */
 export const NO_PROFILE_KEYS = 'NoKeysInAwsProfile';
 export const profileRemedy = say`Check the name of the AWS profile, and that ~/.aws/credentials has its keys for the user who runs Vouchsafe. Vouchsafe uses no single sign-on, role or credential program.`;
 
-/** `stored` are the settings of the same bucket, if it has any. New keys do not change its region. */
+/**
+ * Fills in the settings that the user did not enter. `stored` holds the bucket's earlier settings, if any.
+ * The stored region stays the default while the endpoint is the same, so entering new keys does not change the region.
+ */
 export function withDefaults(asked: AskedAccess, stored?: BucketAccess | null): ServiceSettings {
   const region = asked.region ?? (stored?.endpoint === asked.endpoint ? stored.region : regionOf(asked.endpoint));
   return { ...asked, region, virtualHosted: asked.virtualHosted ?? false };
@@ -48,7 +54,7 @@ export function withDefaults(asked: AskedAccess, stored?: BucketAccess | null): 
 
 export const endpointProblem = say`The endpoint must be an https address without a password, or http on this machine.`;
 
-/** Names the first wrong field, but never its value. */
+/** Returns the message for invalid settings. It names the first wrong field, but never its value, which may be a secret. */
 export function settingsProblem({ issues }: z.ZodError): Sentence {
   if (issues[0]?.path.length === 0) return say`A bucket needs either keys or an AWS profile.`;
   const field = String(issues[0]?.path[0]);

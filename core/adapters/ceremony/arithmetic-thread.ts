@@ -1,4 +1,8 @@
-/** The code of the worker threads that arithmetic.ts starts. Each thread has its own instance of circuits/groth16/ceremony.wasm. */
+/**
+ * The worker thread that computes with elliptic-curve points for the ceremony, in which members make the proving keys together.
+ * arithmetic.ts starts several such threads and sends them calls.
+ * Each thread runs the calls in its own instance of circuits/groth16/ceremony.wasm.
+ */
 import { readFileSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import type { GroupName } from './points.ts';

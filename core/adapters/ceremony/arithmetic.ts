@@ -1,4 +1,7 @@
-/** Arithmetic on long lists of points. Each list is split into batches, which worker threads process in parallel. */
+/**
+ * Arithmetic on long lists of elliptic-curve points, for the ceremony in which members make the proving keys together.
+ * Each list is split into batches, which worker threads process in parallel.
+ */
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';

@@ -1,4 +1,8 @@
-/** The entry point of the process that ceremony.ts starts for one job. The process exits when its parent exits. */
+/**
+ * The entry point of a child process that runs one computation of the ceremony, in which members make the proving keys together.
+ * ceremony.ts starts the process and sends it the job. The process reports its progress, and then the result or an error.
+ * It exits when its parent exits.
+ */
 import { flushCompileCache } from 'node:module';
 import { constants, getPriority, setPriority } from 'node:os';
 import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
@@ -31,9 +35,10 @@ async function perform({ job, input }: { job: JobName; input: never }): Promise<
   process.send?.({ result } satisfies Report);
 }
 
-// Node saves its compile cache only at a normal exit, but the parent kills this process.
+// Save the compile cache now. Node saves it only at a normal exit, but the parent kills this process.
 flushCompileCache();
-// A job can fill all cores for many minutes, and validators on this computer must still vote in time. Its threads inherit the priority.
+// Lower the priority, because a job can fill all cores for many minutes, and validators on this computer must still vote in time.
+// The worker threads inherit the priority.
 setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 process.once('message', (request: Parameters<typeof perform>[0]) => void perform(request).catch(reportFailure));
 process.on('uncaughtException', reportFailure);

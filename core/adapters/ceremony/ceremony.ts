@@ -1,5 +1,7 @@
 /**
- * Runs the ceremony's computations (docs/spec/proving.md). Each function takes file paths. Output files (`out`) are written atomically.
+ * Runs the computations of the ceremony, in which members make the Groth16 proving keys together by each contributing a secret
+ * (docs/spec/proving.md). Phase 1 produces one file for all circuits, and phase 2 produces each circuit's key.
+ * Each function takes file paths. Output files (`out`) are written atomically.
  * A failed call throws an error from errors.ts, or `DISK_FULL` or `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
  * Invariant: each call runs in a new process, which exits before the call returns. A contribution's secret exists only in that process.
  */

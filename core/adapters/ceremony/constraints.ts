@@ -1,4 +1,8 @@
-/** Reads a circuit's constraints a * b = c from an r1cs file. The r1cs files are shipped with Vouchsafe, so their content is trusted. */
+/**
+ * Reads the constraints of a zero-knowledge circuit from an r1cs file, in order to compute the circuit's proving key.
+ * Each constraint has the form a * b = c, where each side is a weighted sum of wires (the circuit's variables).
+ * The r1cs files are shipped with Vouchsafe, so their content is trusted.
+ */
 import { assert } from '../../base/assert.ts';
 import type { Term } from './arithmetic.ts';
 import { type GroupName, pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';

@@ -1,6 +1,7 @@
 /**
- * A chain of contributions to one secret, in the format of section 10 of a zkey file (docs/spec/proving.md).
- * Each contribution is one link of the chain. A link multiplies the previous link's point by the contributor's secret factor.
+ * Builds and verifies the list of contributions to one secret of the ceremony, in which members make the proving keys together.
+ * The list is called a chain (it is not the blockchain), and has the format of section 10 of a zkey file (docs/spec/proving.md).
+ * Each contribution is one link, which multiplies the previous link's point by the contributor's secret factor.
  * The link also contains a proof that the contributor knows this factor.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** The errors of the ceremony's computations. */
+/** The errors of the computations for the ceremony, in which members make the proving keys together by each contributing a secret. */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Computes a circuit's first key: its proving key before any contribution, in which delta is 1.
- * The result equals the output of `snarkjs groth16 setup` byte for byte.
+ * Computes a circuit's "first key" from its constraints and a phase 1 file (Powers of Tau).
+ * The first key is the Groth16 proving key with which phase 2 of the setup ceremony starts: no member has contributed yet, so its secret
+ * delta is 1. The result equals the output of `snarkjs groth16 setup` byte for byte.
  */
 import type { Curve } from 'ffjavascript';
 import { createBLAKE2b } from 'hash-wasm';

@@ -1,4 +1,8 @@
-/** The jobs that run in the ceremony's child process. ceremony.ts describes them. Each job checks the files that it reads. */
+/**
+ * The computations of the ceremony, in which members make the proving keys together.
+ * Jobs named "powers" work on the phase 1 file (Powers of Tau), and the others on the circuits' keys.
+ * Each job runs in a child process, and checks the files that it reads. ceremony.ts describes the jobs one by one.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { Constraints } from './constraints.ts';
@@ -10,7 +14,7 @@ import { readCheckedPowers } from './powers-check.ts';
 import { forEachSecret } from './powers-file.ts';
 import { writeSections } from './section-file.ts';
 
-/** The rough part of a job's time that the check of its input takes, for progress reports. */
+/** The approximate fraction of each job's time that is spent checking its input, for progress reports. */
 const checkShare = { contributeToPowers: 0.1, preparePowers: 0.01, firstKeys: 0.5, contribute: 0.2 };
 
 export const jobs = {

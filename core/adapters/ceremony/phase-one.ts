@@ -1,6 +1,7 @@
 /**
- * Phase 1 of the ceremony, for members who run this phase themselves instead of using the public Powers of Tau file.
- * These functions create a phase 1 file, add contributions to its secrets tau, alpha and beta, and prepare the file for phase 2.
+ * Phase 1 of the ceremony, in which members make the Groth16 proving keys together.
+ * This code is for members who run this phase themselves instead of using the public Powers of Tau file.
+ * It creates a phase 1 file, adds contributions to the file's secrets tau, alpha and beta, and prepares the file for phase 2.
  */
 import { invert } from '@noble/curves/abstract/modular.js';
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,6 +1,7 @@
 /**
- * Phase 2 of the ceremony, in which members contribute to the secret delta of a proving key.
- * These functions add a contribution. They also check a whole proving key against the "first key", the key before any contribution.
+ * Phase 2 of the ceremony, in which members make the Groth16 proving keys together.
+ * Each member multiplies a key's secret, delta, by a random factor. These functions add such a contribution.
+ * They also check a whole proving key against the "first key", the key before any contribution.
  */
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { Curve } from 'ffjavascript';

@@ -1,4 +1,7 @@
-/** Checks a phase 1 file. A public Powers of Tau file is recognised by its hash. In a file that members made, every point is checked. */
+/**
+ * Checks a phase 1 file (Powers of Tau) before the setup ceremony builds proving keys on it. A public file is recognised by its hash.
+ * In a file that members made, every point is checked against the "chains", which list the contributions to each secret.
+ */
 import type { Curve } from 'ffjavascript';
 import { createBLAKE2b, createSHA256 } from 'hash-wasm';
 import { equalBytes } from '../../base/bytes.ts';
@@ -32,7 +35,7 @@ const hashers = { blake2b: createBLAKE2b, sha256: createSHA256 };
 /** The offset of `power` in the file's header. The file supports circuits with up to 2^power constraints. */
 const POWER_OFFSET = 36;
 
-/** @throws AppError `CEREMONY_POWERS_INVALID` */
+/** Reads and checks a phase 1 file. @throws AppError `CEREMONY_POWERS_INVALID` */
 export async function readCheckedPowers(arithmetic: Arithmetic, path: string, known: readonly PublicFile[] = publicFiles): Promise<Powers> {
   const sections = await readSections(path, 'ptau');
   if (sections === null) throw powersInvalid(say`The file is incomplete, too large, or not a phase 1 file (.ptau).`);

@@ -1,4 +1,7 @@
-/** The layout of a phase 1 file (ptau) of snarkjs. If members made the file, it has three extra sections for their contributions. */
+/**
+ * The layout of a ptau file of snarkjs, which holds the result of phase 1 (Powers of Tau) of the ceremony that makes the proving keys.
+ * If the network's members made the file, it has three extra sections for their contributions to the secrets tau, alpha and beta.
+ */
 import { blake2b } from '@noble/hashes/blake2.js';
 import type { Curve } from 'ffjavascript';
 import { utf8 } from '../../base/bytes.ts';

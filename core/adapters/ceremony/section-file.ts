@@ -1,4 +1,7 @@
-/** The container format of r1cs, ptau and zkey files: a four-letter file type, the version number 1, and then numbered sections. */
+/**
+ * Reads and writes the container format that snarkjs uses for circuits (r1cs), Powers of Tau (ptau) and proving keys (zkey).
+ * A file consists of a four-letter type, the version number 1, and then numbered sections.
+ */
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { assert } from '../../base/assert.ts';

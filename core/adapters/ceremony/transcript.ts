@@ -1,4 +1,7 @@
-/** Lets a client check the result of a ceremony. The check needs the verifying key and the contributions, but no proving key. */
+/**
+ * Lets a client check the result of a ceremony, in which members made the proving keys together.
+ * The check needs the verifying key and the transcript (the encoded list of contributions), but not the large proving key.
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';

@@ -1,4 +1,7 @@
-/** Reads the coins and market balances of many accounts with one `eth_call`, because a member can have many pseudonyms. */
+/**
+ * Reads the coins and market balances of many accounts with one `eth_call`, because a member can have many accounts (pseudonyms). No
+ * contract is deployed for this. Instead, this file assembles a short EVM program that collects the balances, and the chain node runs it.
+ */
 import { makeError } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { noContract } from '../../sharing/chain.ts';
@@ -13,7 +16,10 @@ export interface AccountBalances {
   readonly credit: bigint;
 }
 
-/** The call runs as a contract's creation, whose result costs 200 gas a byte. This many accounts stay within a guest's gas. */
+/**
+ * Limits the accounts in one call. The program runs as a contract creation, whose result costs 200 gas a byte.
+ * With this limit, a call stays within the gas that a node allows a remote client (`guestCallGasMax`).
+ */
 const ACCOUNTS_MAX = 128;
 
 const op = {

@@ -1,5 +1,7 @@
 /**
- * Decodes the results that the nodes of an external chain must agree on. Node programs differ in spelling and in extra fields.
+ * Normalises the JSON-RPC results of an external chain, which is a blockchain that Vouchsafe does not run.
+ * A result of such a chain is trusted only if enough nodes return it.
+ * Node programs differ in formatting and in extra fields, so these schemas make their results comparable.
  * Invariant: a decoded result holds only the compared fields, so no single node can add anything.
  */
 import { toQuantity } from 'ethers';
@@ -57,7 +59,7 @@ const transaction = z
     v: optional(quantity),
     yParity: optional(quantity),
   })
-  // Nodes disagree on the fields that a transaction of this type does not sign.
+  // Drop the fields that a transaction of this type does not sign, because nodes report them differently.
   .transform(({ type = '0x0', chainId, gasPrice, accessList, v, yParity, ...signed }) => {
     if (type === '0x0') return { ...signed, type, gasPrice, v };
     return { ...signed, type, chainId, accessList, gasPrice: type === '0x1' ? gasPrice : undefined, v: yParity ?? v };
@@ -77,7 +79,7 @@ const block = z.object({
   transactions: z.array(bytes.or(transaction)),
 });
 
-/** `tagAt` is the position of the block's tag among the parameters. */
+/** The result schema of each JSON-RPC method. `tagAt` is the index of the parameter that names the block, such as `latest`. */
 export const agreedResults: Readonly<Record<string, { readonly schema: z.ZodType; readonly tagAt?: number }>> = {
   eth_chainId: { schema: quantity },
   eth_call: { schema: bytes, tagAt: 1 },

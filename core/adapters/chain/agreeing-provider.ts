@@ -1,6 +1,7 @@
 /**
- * Connects to an external chain, whose blocks this program cannot verify. An answer counts once `agreement` listed nodes give it.
- * With an agreement of 1, this is a plain {@link ChainProvider}.
+ * Connects to an external chain: a blockchain that Vouchsafe does not run, and whose blocks this program cannot verify.
+ * Each request goes to all nodes in the network file, and a response is accepted once `agreement` of them return it.
+ * If `agreement` is 1, this is a plain {@link ChainProvider}.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type EthersError, isError, makeError, toQuantity } from 'ethers';
@@ -20,19 +21,28 @@ import type { NodeLink } from './node-link.ts';
 import { answerOf, type Poll, pollNodes, type Reply } from './node-poll.ts';
 import { rpcErrorIn } from './verified/all-nodes.ts';
 
-/** Heights agree if they are this close. A liar can therefore make the chain look at most this many blocks older. */
+/**
+ * Block heights count as agreeing if they differ by at most this much.
+ * A dishonest node can therefore make the chain look at most this many blocks older.
+ */
 const LAG_BLOCKS_MAX = 32n;
-/** Honest nodes differ while a new block or transaction spreads. */
+/** A read is retried, because even honest nodes differ while a new block or transaction spreads. */
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 300;
 const IN_FLIGHT_MAX = 4;
 const NAMED_MS = 24 * 3_600_000;
 
-/** Chooses among numbers that honest nodes need not share. They are sorted, the highest first. */
+/**
+ * Picks one of the nodes' results where honest nodes may differ, such as a gas price. `numbers` is sorted, the highest first.
+ * Returns undefined if fewer than `needed` results are usable.
+ */
 type Choice = (numbers: readonly bigint[], needed: number) => bigint | undefined;
 const reachedHeight: Choice = (heights, needed) =>
   heights.slice(needed - 1).find((height, position) => (heights[position] as bigint) - height <= LAG_BLOCKS_MAX);
-/** Liars cannot raise a price above all honest ones, or push a gas estimate below them. */
+/**
+ * How each method's result is picked.
+ * Too few nodes to reach the agreement cannot raise a price above all honest prices, or push a gas estimate below all honest estimates.
+ */
 const choices: Readonly<Record<string, Choice>> = {
   eth_blockNumber: reachedHeight,
   eth_gasPrice: (prices, needed) => prices[needed - 1],
@@ -64,7 +74,7 @@ export class AgreeingProvider extends ChainProvider {
   }
 
   override async send(method: string, params: unknown[]): Promise<unknown> {
-    // A pending call only reads the node's clock, which is a hint.
+    // A call on the pending block needs no agreement. It only reads the node's clock, which is treated as a hint.
     if (this.agreement === 1 || (method === 'eth_call' && params[1] === 'pending')) return super.send(method, params);
     if (method === 'eth_sendRawTransaction') return this.#broadcast(params);
     const choice = choices[method];
@@ -86,12 +96,16 @@ export class AgreeingProvider extends ChainProvider {
     return Promise.any(sent).catch(({ errors }: AggregateError) => {
       const sharing = (keyOf: (error: EthersError) => string) =>
         errors.find((error) => errors.filter((other) => keyOf(other) === keyOf(error)).length >= this.agreement);
-      // Different node programs word the same refusal differently.
+      // Prefer an error that enough nodes report with the same text.
+      // Otherwise compare only the codes, because node programs word the same refusal differently.
       throw sharing((error) => `${codesOf(error)} ${refusalOf(error)}`) ?? sharing(codesOf) ?? this.#disagreement();
     });
   }
 
-  /** Replaces the tag `latest` with one height, because each node has its own newest block. */
+  /**
+   * Returns the result on which enough nodes agree.
+   * The tag `latest` is first replaced with one block number, because each node has its own newest block.
+   */
   async #read(method: string, params: unknown[]): Promise<unknown> {
     const known = agreedResults[method];
     assert(known !== undefined, `nodes cannot agree on ${method}`);
@@ -105,7 +119,7 @@ export class AgreeingProvider extends ChainProvider {
       } catch (error) {
         if (attempt === ATTEMPTS_MAX) throw error;
         if (isAppError(error)) await delay(RETRY_MS);
-        // Some nodes drop a block's state as soon as they have the next block.
+        // Retry if the chain has advanced, because some nodes drop a block's state as soon as they have the next block.
         else if ((await tagOf()) === tag) throw error;
       }
     }
@@ -132,7 +146,7 @@ export class AgreeingProvider extends ChainProvider {
     return poll;
   }
 
-  /** A slow node is not asked the questions that others have settled meanwhile. */
+  /** Queues a query for one node. The query is dropped if the other nodes have agreed on it by the time that its turn comes. */
   #ask<Value>(node: NodeLink, { method, params, schema }: Question<Value>, ended: AbortSignal): Promise<Value> {
     const queue = this.#queues.get(node.url) ?? createQueue(IN_FLIGHT_MAX);
     this.#queues.set(node.url, queue);
@@ -144,7 +158,9 @@ export class AgreeingProvider extends ChainProvider {
     });
   }
 
-  /** An empty answer is outvoted without blame, because an honest node gives one while it lags. */
+  /**
+   * Records a node whose result contradicts the agreed one. Empty results are ignored, because an honest node returns them while it lags.
+   */
   async #noteDissent(url: string, asked: Promise<unknown>, agreed: Reply<unknown>): Promise<void> {
     const [reply] = await Promise.allSettled([asked]);
     if (reply.status === 'rejected' || agreed.status === 'rejected') return;
@@ -155,7 +171,7 @@ export class AgreeingProvider extends ChainProvider {
   #resultOf<Value>({ agreed, replies }: Poll<Value>): Value {
     if (agreed?.status === 'fulfilled') return agreed.value;
     if (agreed !== undefined) throw agreed.reason;
-    // One node's failure may reach the caller, because the caller then only asks for less, or asks again.
+    // It is safe to throw a single node's error, because the caller reacts only by requesting less data or by retrying.
     const failures = replies.flatMap((reply) => (reply.status === 'rejected' && answerOf(reply) === null ? [reply.reason] : []));
     const isSlow = (error: unknown) => isError(error, 'TIMEOUT') || error instanceof NodeBusyError;
     const ofAll = failures.length === replies.length ? failures[0] : undefined;

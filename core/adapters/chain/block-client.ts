@@ -1,4 +1,8 @@
-/** Fetches blocks from one validator. It checks the form and size of each answer; the caller must verify the content. */
+/**
+ * Fetches blocks from one validator over JSON-RPC. This client checks only the form and size of each response, so the caller must verify
+ * the content. A "released" validator here is one of an older release that lacks the methods for heads and batches. For such a validator,
+ * the client requests each block separately.
+ */
 
 import { isError, type JsonRpcPayload, makeError } from 'ethers';
 import { z } from 'zod';
@@ -18,7 +22,7 @@ import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Payload } from './chain-node.ts';
 import { unpackReceipts } from './packed-receipts.ts';
 
-/** A released validator needs one call for each block. One request holds at most this many calls. */
+/** The maximum number of calls in one request to an older validator, which needs one call for each block. */
 const callsMax = 100;
 
 /** Returns a schema that converts hexadecimal text to at most `bytesMax` bytes. */
@@ -28,12 +32,15 @@ export const hexBytes = (bytesMax: number) =>
     .max(2 + 2 * bytesMax)
     .transform((text, context): Uint8Array => {
       const bytes = Buffer.from(text.slice(2), 'hex');
-      // Node stops at the first invalid digit.
+      // `Buffer.from` silently stops at the first invalid digit, so compare the lengths.
       if (!text.startsWith('0x') || text.length !== 2 + 2 * bytes.length) context.addIssue('must be hexadecimal');
       return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     });
 
-/** Checks the length first. Zod would otherwise build an error for each of millions of invalid items. */
+/**
+ * Returns a schema for a list that checks the length before the items.
+ * Zod would otherwise build an error for each of millions of invalid items.
+ */
 const listOf = <Item extends z.ZodType>(item: Item, lengthMax: number) =>
   z.custom<z.input<Item>[]>((list) => Array.isArray(list) && list.length <= lengthMax).pipe(z.array(item));
 
@@ -66,7 +73,7 @@ const receiptSchema = z
   }));
 const receiptsSchema = listOf(receiptSchema, blockTransactionsMax).transform(encodeReceipts);
 
-/** Consecutive blocks of one epoch, with the certificate of the last one. */
+/** Consecutive blocks that have the same validators (one epoch), with the signed votes for the last block. */
 export interface BlockBatch {
   readonly blocks: StoredBlock[];
   readonly certificate: BlockCertificate;
@@ -171,7 +178,7 @@ export class BlockClient implements BlockSource {
     return resultOf(method, reply, schema);
   }
 
-  /** Returns undefined if the node is a released validator. */
+  /** Calls a method that older validators lack. Returns undefined if this node lacks it, and remembers that. */
   async #callIfOffered<Result>(method: string, params: unknown[], schema: z.ZodType<Result>): Promise<Result | undefined> {
     if (this.#memory.isReleased) return undefined;
     try {
@@ -197,7 +204,10 @@ export class BlockClient implements BlockSource {
   }
 }
 
-/** Cuts blocks to one batch. It has few transactions, because a released validator recovers the sender for each receipt. */
+/**
+ * Returns as many of the first blocks as fit into one batch.
+ * The number of transactions is limited too, because an older validator must recover the sender from the signature for each receipt.
+ */
 function firstBatchOf(certified: readonly CertifiedBytes[]): CertifiedBytes[] {
   const batch: CertifiedBytes[] = [];
   let bytes = 0;

@@ -1,23 +1,33 @@
-/** Sends one HTTP request for ethers. The transport of ethers would read and unpack an endless answer. */
+/**
+ * The HTTP transport for requests of the ethers library to chain nodes. It limits the size and duration of each response.
+ * The library's own transport would keep reading and decompressing an endless response from a malicious node.
+ */
 import { type Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { type FetchRequest, type GetUrlResponse, makeError } from 'ethers';
 
-/** The limit before and after unpacking. It is above the longest response of a validator. */
+/** The size limit, both before and after decompression. It is above the longest response of a validator. */
 const responseBytesMax = 40_000_000;
-/** Parsing 40 MB of tiny values needs over a gigabyte. The longest list of events has about half this many values. */
+/**
+ * The maximum number of JSON values in a response, because parsing 40 MB of tiny values needs over a gigabyte.
+ * The longest list of events has about half this many values.
+ */
 const valuesMax = 2_000_000;
-/** In JSON, one of these comes before each nested value. */
+/** In JSON, one of these characters precedes each nested value, so counting them bounds the values without parsing. */
 const valueMarks = Buffer.from(',[{');
-/** ethers needs about 25 bytes of memory for each byte of a body that it reports in an error. */
+/**
+ * The body of an error response is cut to this size, because ethers needs about 25 bytes of memory for each byte that it reports in an
+ * error.
+ */
 export const errorBytesMax = 65_536;
 /** A request may take twice its timeout. For slow lines, it gets one more millisecond for every 8 bytes, up to a limit. */
 const bytesPerExtraMs = 8;
 const extraMsMax = 120_000;
 
 /**
- * `request.timeout` limits each silence of the node. `token` is no part of `request`, because errors of ethers hold that.
+ * Sends one request. `request.timeout` limits how long the node may send nothing.
+ * The access token is passed separately, because errors of ethers include `request` and would expose the token.
  * @throws `TIMEOUT` or `BAD_DATA` of ethers, or a connection error of Node
  */
 export async function boundedRequest(request: FetchRequest, agent: Agent, token?: string): Promise<GetUrlResponse> {
@@ -50,7 +60,7 @@ function exchange(outgoing: ClientRequest, body: Uint8Array, timeoutMs: number):
   const chunks: Buffer[] = [];
   let received = 0;
   let elapsedMs = 0;
-  // Counting ticks leaves out the time in which this process was busy or asleep.
+  // Count timer ticks instead of reading the clock, so the time in which this process was busy or asleep does not count against the node.
   const deadline = setInterval(() => {
     elapsedMs += timeoutMs;
     if (elapsedMs >= 2 * timeoutMs + Math.min((body.length + received) / bytesPerExtraMs, extraMsMax)) timeOut();

@@ -1,11 +1,20 @@
-/** Recognizes the answers with which a node says that it is busy. The node has not run such a call, so the call can be repeated. */
+/**
+ * Recognizes the responses with which a chain node says that it is busy, such as a rate limit.
+ * The node has not run such a call, so the call can be repeated.
+ */
 import { isError, type JsonRpcError, type JsonRpcResult } from 'ethers';
 
-/** Nodes have no common error code for a rate limit, and some use one code for a rate limit and for a query that is too large. */
+/**
+ * We match the message text, because nodes have no common error code for a rate limit.
+ * Some also use the same code for a query that is too large.
+ */
 const busyWords =
   /rate.?limit|too many (?:requests|queued calls)|requests? (?:rate|count|limit)|compute units|throughput|^limit exceeded$/i;
 
-/** The text of a revert comes from a contract. A query that is too large must be split, not repeated. */
+/**
+ * These messages never mean "busy": a revert, whose text comes from a contract, and a query that is too large, which must be split instead
+ * of repeated.
+ */
 const otherWords = /revert|range|results/i;
 const saysBusy = (text: string): boolean => busyWords.test(text) && !otherWords.test(text);
 

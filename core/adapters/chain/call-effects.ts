@@ -1,6 +1,6 @@
 /**
- * An operator can propose a call to a contract. This file encodes and decodes such calls.
- * The contract `Authorities` runs such a call once a majority of the authorities have signed it.
+ * Encodes and decodes the contract calls that a network's operators can propose, such as a payment or a member's revocation. The contract
+ * `Authorities` runs a proposed call once a majority of the authorities (one service for each operating company) have signed it.
  */
 import { ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
@@ -9,17 +9,19 @@ import type { ContractName, MethodOf } from '../../sharing/chain.ts';
 import { abiOf } from './contract-artifacts.ts';
 import { encodeCall } from './contract-calls.ts';
 
-/** A call without its deadline. */
+/** What a proposed call does: its target, value and data, without its deadline. */
 export type CallEffect = Omit<AuthoritiesCall, 'until'>;
 
 export function paymentEffect(target: Hex, wei: bigint): CallEffect {
   return { target, value: String(wei), data: '0x' };
 }
 
+/** Returns the call that names a new network file by its hash. */
 export function nameEffect(contract: Hex, previousFile: Hex | null, file: Hex): CallEffect {
   return effectOf(contract, encodeCall('authorities', 'name', [previousFile ?? (ZeroHash as Hex), file]));
 }
 
+/** Returns the call that issues an order, which is an instruction that changes the list of validators or passes on control of it. */
 export function orderEffect(contract: Hex, order: Hex): CallEffect {
   return effectOf(contract, encodeCall('authorities', 'order', [order]));
 }

@@ -1,6 +1,7 @@
 /**
- * Fetches and keeps one reader's tokens for the nodes of a closed network (docs/spec/chain-access.md).
- * Invariant: a token goes only to the node that issued it, and never over an unchecked connection.
+ * Fetches and caches the access tokens that a program needs to read the chain of a closed network, which is not open to the public
+ * (docs/spec/chain-access.md). Each node's authority (its key service) issues a token in response to a signed request.
+ * Invariant: a token is sent only to the node that issued it, and never over a connection whose certificate is not checked.
  */
 import { makeError } from 'ethers';
 import { type AppError, isAppError } from '../../base/app-error.ts';
@@ -13,15 +14,20 @@ import type { RequestSigner } from '../http/request-signature.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 
-/** Returns the keys with which a reader asks, in order. The next one is tried only after a refusal. */
+/** Returns the keys that can sign a request for a token, in order. The next key is tried only if the authority refuses the previous one. */
 export type Signers = () => Iterable<RequestSigner> | AsyncIterable<RequestSigner>;
 
-/** An open node's silent authority must not keep a command from ending. */
+/**
+ * The timeout for a token that the node does not require. It is short, so an unresponsive authority does not keep a command from exiting.
+ */
 const OPTIONAL_MS = 4000;
-/** A false node could name a far time, and keep the signed request until then. */
+/**
+ * A request is signed with the node's time, but at most this far ahead of our clock.
+ * Otherwise a malicious node could report a time in the far future, and keep the signed request until then.
+ */
 const AHEAD_MS_MAX = 2 * 24 * 3600_000;
 
-/** All providers of a reader share one object, so they share its tokens. */
+/** The tokens of one member or service for all nodes. All its chain connections share this object. */
 export class ChainAccess {
   readonly #signers: Signers;
   readonly #nodes = new Map<string, NodeAccess>();
@@ -30,7 +36,9 @@ export class ChainAccess {
     this.#signers = signers;
   }
 
-  /** Returns undefined unless `endpoint` is the chain endpoint of a node, with a checked connection. */
+  /**
+   * Returns the token cache for a node. Returns undefined if `url` is not a node's chain endpoint, or if its certificate is not checked.
+   */
   at({ url, authority, acceptsAnyCertificate }: Destination): NodeAccess | undefined {
     const urls = nodeUrls(URL.parse(url)?.origin ?? '');
     if (acceptsAnyCertificate || url !== urls.chain) return undefined;
@@ -66,14 +74,20 @@ export class NodeAccess {
     return this.#fetching;
   }
 
-  /** Fetches a token from an open node, whose operator wants to know who can. No read depends on the outcome. */
+  /**
+   * Fetches a token from a node that does not require one yet, because its operator wants to know which programs can get one.
+   * No read depends on the outcome.
+   */
   fetchInBackground(nodeMs: number): void {
     if (performance.now() - this.#offeredAtMs < TOKEN_MS_MAX) return;
     this.#offeredAtMs = performance.now();
     void Promise.allSettled([this.renew(this.#token, nodeMs, OPTIONAL_MS)]);
   }
 
-  /** The authority says most about a key that it knows, so that refusal is the one to report. */
+  /**
+   * Tries each key until one gets a token.
+   * If all are refused, prefers to throw the refusal of a key that the authority knows, because it gives the most detail.
+   */
   async #fetch(nodeMs: number, timeoutMs: number | undefined): Promise<string> {
     const ports = { clock: { nowMs: () => Math.min(nodeMs, systemClock.nowMs() + AHEAD_MS_MAX) }, random: systemRandom };
     const connection = new ServiceConnection({ ...this.#issuer, ...ports, serviceName: say`node`, ...(timeoutMs && { timeoutMs }) });
@@ -96,7 +110,7 @@ export function isRefusedReader(error: unknown): boolean {
   return isAppError(error, 'CHAIN_ACCESS_REFUSED') || isAppError(error, 'REQUEST_KEY_UNKNOWN');
 }
 
-/** Wraps the reason as a failure of one node. An AppError would end the failover to the next. */
+/** Wraps a failure to get a token in an ethers error, so the provider tries the next node. An AppError would end the failover. */
 export function accessFailure(reason: AppError): Error {
   return Object.assign(makeError('the node gives no access', 'SERVER_ERROR'), { accessError: reason });
 }

@@ -1,4 +1,4 @@
-/** Explains why a request to a chain node failed. */
+/** Converts the failure of a request to a chain node into an error for the user, which says what happened and what to do. */
 import { isError } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { hostsAndPorts } from '../../base/hosts.ts';
@@ -14,7 +14,7 @@ export class NodeBehind extends Error {
 
 export const retryRemedy = say`Check this computer's connection and that the network runs, then try again.`;
 
-/** Adds the way out that no retry finds. */
+/** Appends advice for the case that the network has moved to another address, where retrying cannot help. */
 export function orMoved(remedy: Sentence): Sentence {
   const moved = say`If the network has moved, members open its new network file under Settings, Connection, or run \`vouchsafe network use FILE\`.`;
   return listed([remedy, moved], ' ');
@@ -58,7 +58,7 @@ export function chainFailure(error: unknown): unknown {
   );
 }
 
-/** Uses the code of an outage, so all work waits as it does offline. */
+/** Returns the error for a reader that got no access token. It has the same code as an outage, so all work waits as it does offline. */
 function withoutAccess(reason: AppError): AppError {
   const isRefused = isRefusedReader(reason);
   const { what, remedy } = reason.sentences;

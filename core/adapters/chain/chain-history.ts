@@ -1,4 +1,7 @@
-/** Reads a pseudonym's history from the chain's events and calldata. A member needs this history to rebuild a lost home folder. */
+/**
+ * Reads what a pseudonym (one of a member's accounts) has done on the chain: its requests, datasets, offers and purchases. A member needs
+ * this history to rebuild a lost home folder. "Version 1" and "version 2" refer to the older and the current market contract.
+ */
 
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { asking } from './contract-events.ts';

@@ -1,4 +1,7 @@
-/** The connection to one JSON-RPC node. */
+/**
+ * The HTTP connection to one JSON-RPC node of the chain. It retries with backoff while the node is busy, and fetches an access token if the
+ * node requires one. Failover between nodes is in ethers-provider.ts.
+ */
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -22,7 +25,10 @@ export type Payload = JsonRpcPayload | JsonRpcPayload[];
 
 /** The pauses after "busy" double from `firstMs` to `mostMs`. We give up on a node before their sum exceeds `totalMs`. */
 const busyPauses = { firstMs: 250, mostMs: 4_000, queuedMs: 1_000, totalMs: 60_000 };
-/** A refusal that takes this long comes from the node's queue. Longer pauses would only cost us turns in that queue. */
+/**
+ * If a "busy" response takes this long, the call has already waited in the node's queue.
+ * We then pause only for `queuedMs`, because longer pauses would cost us turns in that queue.
+ */
 const queuedMsMin = 2_000;
 const redirectsMax = 3;
 /** A node may close an idle connection just as we use it again. Every call is safe to repeat, so we try a new connection. */
@@ -55,7 +61,11 @@ export class ChainNode {
     this.#access = access?.at(destination);
   }
 
-  /** Asks the node, and repeats the calls that the node refuses as busy, until `isLeft`. @throws NodeBusyError */
+  /**
+   * Sends the calls, and retries those that the node refuses as busy.
+   * Stops retrying once `isAbandoned` says that the caller has switched to another node.
+   * @throws NodeBusyError
+   */
   async ask(payload: Payload, timeoutMs: number, signal: AbortSignal, isLeft = () => false): Promise<JsonRpcResult[]> {
     const responses: JsonRpcResult[] = [];
     let open = payload;
@@ -72,11 +82,12 @@ export class ChainNode {
       } catch (error) {
         const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
         askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
-        // A reset is no answer. Our own timeout causes one for each other request to a silent node.
+        // Do not report a reset connection as "busy".
+        // When one request to a silent node times out, we disconnect, and that resets all other requests to the node.
         if (askedMs === undefined || (isReset && isLeft())) throw error;
       }
       if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
-      // The random part keeps clients that were refused together from returning together.
+      // Add jitter, so clients that were refused at the same time do not retry at the same time.
       const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
       pausedMs += pauseMs;
       if (pausedMs > busyPauses.totalMs || isLeft()) throw new NodeBusyError('the node stays busy');
@@ -103,7 +114,7 @@ export class ChainNode {
     const text = new TextDecoder().decode(response.body ?? undefined);
     const parsed = tryParseJson(text) ?? null;
     if (parsed === null && text.length > errorBytesMax) throw makeError('the answer is not JSON-RPC', 'BAD_DATA');
-    // `bodyJson` decodes UTF-8 slowly, so it only reports a body that is no JSON.
+    // `bodyJson` decodes UTF-8 slowly, so we use it only to throw the error for a body that is not JSON.
     return [parsed ?? response.bodyJson].flat();
   }
 

@@ -1,4 +1,8 @@
-/** Chooses how far a connection believes the nodes of a network (docs/spec/verified-reads.md). */
+/**
+ * Creates the right kind of chain connection for a network (docs/spec/verified-reads.md).
+ * On a network's own chain, responses are verified against blocks that the validators signed.
+ * On an external chain that is not possible, so the connection can only compare the responses of several nodes, or trust one.
+ */
 import { chainNodesOf } from '../../sharing/network-file.ts';
 import { AgreeingProvider } from './agreeing-provider.ts';
 import { ChainProvider, type ConnectedNetwork } from './ethers-provider.ts';
@@ -16,7 +20,8 @@ export function providerOf(network: ConnectedNetwork, options: ConnectOptions = 
   const { chain, authority, nodes, firstBlock } = network;
   if (chain.genesisHash !== null) return new VerifiedProvider(network, options);
   const { rpcUrl, batches } = options;
-  // A company trusts its own node. Other connections can start to compare answers with the next network file.
+  // An explicit `rpcUrl` is the company's own node, which it trusts.
+  // All other connections get an AgreeingProvider, because a later network file may require several nodes to agree.
   const Provider = rpcUrl === undefined ? AgreeingProvider : ChainProvider;
   const provider = new Provider(chainNodesOf(network), chain.chainId, { authority, nodes, firstBlock, batches, rpcUrl });
   provider.adopt(network);

@@ -76,8 +76,8 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
 }
 
 /**
- * Decodes an event of hashes, addresses, unsigned numbers, fixed lists of numbers, and texts. Returns null for any other log.
- * All events of a sale are of this kind, and ethers would be the slowest part of building the index.
+ * A fast decoder for events that contain only hashes, addresses, unsigned numbers, fixed lists of numbers, and texts. Returns null for any
+ * other log. All events of a sale are of this kind, and decoding them with ethers would be the slowest part of building the chain index.
  */
 function wordFields({ inputs }: EventFragment, log: EncodedLog): object | null {
   const topics = log.topics.slice(1);
@@ -107,7 +107,7 @@ function wordFields({ inputs }: EventFragment, log: EncodedLog): object | null {
   return args;
 }
 
-/** Reads the text whose length stands at the byte `offset`. Returns null if it is cut off or invalid. */
+/** Reads an ABI-encoded string that begins at the byte `offset`. Returns null if the string is truncated or is not UTF-8. */
 function textAt(data: string, offset: number): string | null {
   const start = 2 + 2 * offset + 64;
   if (start > data.length) return null;
@@ -126,7 +126,7 @@ function eventsOf(contract: Name): ReadonlyMap<string, EventFragment> {
   return events;
 }
 
-/** Returns an object, or a list if the fields have no names. */
+/** Converts decoded values to a plain object, or to a list if the fields have no names. */
 function fields(types: readonly ParamType[], values: Result): unknown {
   const entries = types.map((type, index) => [type.name, plain(type, values, index)] as const);
   return entries.some(([name]) => name === '') ? entries.map(([, value]) => value) : Object.fromEntries(entries);

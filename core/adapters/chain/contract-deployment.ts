@@ -33,7 +33,9 @@ interface Deployment {
 
 export type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
 
-/** Deploys the contract `Authorities`, with `accounts` as the authorities. The new contract stores no encrypted shares yet. */
+/**
+ * Deploys the contract `Authorities`, with `accounts` as the authorities. The new contract stores none of their encrypted key shares yet.
+ */
 export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {
   return deployerOf(deployer)('authorities', accounts);
 }
@@ -45,8 +47,8 @@ export async function deployContracts(deployment: Deployment): Promise<Registers
 }
 
 /**
- * Deploys `EntityRegistry` and `DataRecords`.
- * When a PKG is split among authorities, `earlier` has the addresses of the two contracts that the new ones replace.
+ * Deploys `EntityRegistry` and `DataRecords`. When a network's single key service (PKG) is split among several authorities, `earlier` has
+ * the addresses of the two contracts that the new ones replace.
  */
 export async function deployRegisters(
   deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,

@@ -62,8 +62,8 @@ export async function logsUpTo(provider: ChainProvider, filter: LogSearch, last:
 }
 
 /**
- * Finds logs without reading every block: a node names the blocks, and the provider verifies them.
- * A node can leave logs out, so the others are asked too, until `isComplete` accepts the logs or no node is left.
+ * Finds logs without reading every block: a node says which blocks contain them, and the provider verifies those blocks.
+ * A node can omit logs, so the other nodes are queried too, until `isComplete` accepts the logs or all nodes have been tried.
  */
 export async function findLogs(provider: ChainProvider, filter: LogSearch, isComplete: (logs: Log[]) => boolean): Promise<Log[]> {
   const last = await provider.getBlockNumber();

@@ -1,4 +1,4 @@
-/** Reads the current validator list. */
+/** Reads the current epoch from a chain node. An epoch is a run of blocks that have the same list of validators. */
 
 import { makeError } from 'ethers';
 import { AppError } from '../../base/app-error.ts';

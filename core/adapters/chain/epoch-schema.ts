@@ -1,4 +1,7 @@
-/** An epoch in JSON, as nodes send it and homes store it. */
+/**
+ * The JSON schema of an epoch, which is a run of blocks with the same validators.
+ * Chain nodes send an epoch in this form, and members store it. The validators are listed by consensus group.
+ */
 import { z } from 'zod';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';

@@ -1,4 +1,7 @@
-/** Implements {@link AuthoritiesReader} with ethers. */
+/**
+ * Implements {@link AuthoritiesReader} with ethers. It reads the contract `Authorities`, which lists the key services of the companies that
+ * run the network, and records the calls that a majority of them have signed.
+ */
 import { isError, ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
@@ -19,7 +22,8 @@ export function createAuthoritiesReader(provider: ChainProvider, address: Hex, c
     const tag = await finalTag();
     const block = await provider.getBlock(tag);
     try {
-      // A proved state is at least as new as the verified block, which is just as safe.
+      // A verifying provider reads the state by tag.
+      // That state is at least as new as the block above, so no share can wrongly look expired.
       const stateTag = provider.follower === null ? block?.number : tag;
       if (block !== null) return { values: await read('state', [], stateTag), blockSeconds: block.timestamp };
     } catch (error) {

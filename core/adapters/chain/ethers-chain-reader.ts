@@ -1,4 +1,7 @@
-/** Implements {@link ChainReader} by asking the contracts for their state in the newest final block. */
+/**
+ * Implements {@link ChainReader}, which looks up members, dataset records, and the offers of the version 1 market.
+ * This implementation calls the contracts directly, and reads their state in the newest final block.
+ */
 
 import { ZeroHash } from 'ethers';
 import { AppError } from '../../base/app-error.ts';

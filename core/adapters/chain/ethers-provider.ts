@@ -1,4 +1,7 @@
-/** An Ethereum JSON-RPC connection to a chain, with failover between its nodes. */
+/**
+ * An Ethereum JSON-RPC connection to a chain, with failover between its nodes. This class trusts the responses.
+ * Its subclasses verify them, or compare those of several nodes.
+ */
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -35,7 +38,7 @@ interface ProviderOptions extends Pick<Network, 'authority' | 'nodes'> {
   /** Sends concurrent requests as one batch. Set it only when reading data that does not change. */
   readonly batches?: boolean | undefined;
   readonly firstBlock?: number;
-  /** The only node to ask, in place of every list. */
+  /** If set, only this node is used, and the network file's list of nodes is ignored. */
   readonly rpcUrl?: string | undefined;
   readonly acceptsAnyCertificate?: boolean | undefined;
   readonly access?: ChainAccess | undefined;
@@ -67,16 +70,16 @@ function networkFailure(error: unknown): unknown {
 
 /**
  * This provider sends all requests to the same node, so that a query always sees the effects of our earlier transactions.
- * If that node is busy, the provider waits and asks again. If the node fails or stays busy, the provider uses the next one.
- * If the node is silent, the provider asks all others at once, because they may stand on the same silent host.
+ * If that node is busy, the provider waits and retries. If the node fails or stays busy, the provider uses the next one.
+ * If the node does not respond, the provider probes all others at once, because several may run on the same dead host.
  * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
  * The caller supplies the chain id, so ethers does not ask a node for it.
  */
 export class ChainProvider extends JsonRpcProvider {
-  /** Null unless the provider verifies its answers. */
+  /** The light client that verifies blocks. Null if this provider does not verify responses. */
   readonly follower: Follower | null = null;
   #nodes: readonly ChainNode[] = [];
-  /** Includes the nodes that have left the list, because requests to them may still be running. */
+  /** All connections opened so far. Nodes that were removed from the list stay here, because requests to them may still be running. */
   readonly #opened = new Map<string, ChainNode>();
   #options: ProviderOptions;
   /** The block at which a search for the network's events can start. Earlier blocks contain none of these events. */
@@ -90,13 +93,14 @@ export class ChainProvider extends JsonRpcProvider {
   readonly #queue = createQueue(inFlightMax);
   /** Set if the last request ended because the nodes were silent or busy. */
   #gaveUp: { readonly error: unknown } | undefined;
-  /** Ends the repeats of each running attempt. */
+  /** One controller for each running attempt. Aborting it stops the attempt's retries. */
   readonly #running = new Set<AbortController>();
   readonly #destroyed = new AbortController();
 
   constructor(rpcUrls: readonly string[], chainId: number, options: ProviderOptions = {}) {
     const { batches, firstBlock = 0, rpcUrl = rpcUrls[0] } = options;
-    // For a chain id that it knows, ethers would ask a third party for the fees. With CCIP, a contract could name any host.
+    // Keep ethers from contacting other hosts. For a chain that it knows by name, it would ask a third party for the fees.
+    // With CCIP reads, a contract could send it to any host.
     const chain = new EthersNetwork('unknown', chainId);
     super(rpcUrl, chain, { staticNetwork: chain, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
     this.disableCcipRead = true;
@@ -126,7 +130,7 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
-  /** Applies a renewed network file. Another certificate authority gets new connections. */
+  /** Applies a renewed network file. If a node's certificate authority has changed, the node gets a new connection. */
   adopt(network: ConnectedNetwork): void {
     this.#options = { ...this.#options, authority: network.authority, nodes: network.nodes };
     this.setNodes(chainNodesOf(network));
@@ -190,7 +194,10 @@ export class ChainProvider extends JsonRpcProvider {
     return this.withFailover((node) => node.send(payload));
   }
 
-  /** Runs `work` with one node after another, until it succeeds or throws an AppError. It holds a place in the queue meanwhile. */
+  /**
+   * Runs `work` with one node after another, until it succeeds or throws an AppError.
+   * It occupies one slot of the request queue the whole time.
+   */
   protected withFailover<Result>(work: Work<Result>): Promise<Result> {
     if (!this.#hasSent) this.#recallFailover();
     this.#hasSent = true;
@@ -213,7 +220,8 @@ export class ChainProvider extends JsonRpcProvider {
   async #askAnyNode<Result>(work: Work<Result>): Promise<Result> {
     const count = this.#nodes.length;
     let triesMax = count;
-    // A heavy call makes each node look silent in turn. So we leave a node early only once, and never jump back to one that failed.
+    // A slow call would make each node look unresponsive in turn.
+    // So we abandon a node before its timeout only once, and never switch straight back to an abandoned node.
     const left = new Set<ChainNode>();
     const failed = new Set<ChainNode>();
     let busy: NodeBusyError | undefined;
@@ -235,7 +243,8 @@ export class ChainProvider extends JsonRpcProvider {
         // If several concurrent requests fail at the same node, only the first failure switches to another node.
         if (this.#url !== node.url) continue;
         if (isTimeout) notifySlowService(say`The validator at ${node.url} did not answer in time. Trying another validator.`);
-        // If all nodes are silent, we do not wait for each of them. The search has not asked the liars.
+        // If no node responded to the probe, skip ahead instead of waiting for each node's timeout.
+        // Do not skip if a node has sent false data, because the probe omits such nodes.
         if (isTimeout && attempt.responding === null && !this.#nodes.some((other) => this.#hasLied(other)))
           tried = Math.max(tried, count - 1);
         if (attempt.responding === null || attempt.responding === node || left.has(attempt.responding)) this.askAnother();
@@ -256,7 +265,10 @@ export class ChainProvider extends JsonRpcProvider {
     return this.follower?.avoids(url) === true;
   }
 
-  /** Asks `node`. If `mayLeave`, the attempt times out once `node` is silent and another answers. `responding` is the node that did. */
+  /**
+   * Runs `work` with `node`, and probes the nodes if that is slow. With `mayAbandon`, the attempt times out early if `node` ignores the
+   * probe and another node responds. `responding` is the node that responded.
+   */
   #attempt<Result>(node: ChainNode, work: Work<Result>, timeoutMs: number, mayLeave: boolean) {
     const ended = new AbortController();
     const { signal } = ended;
@@ -273,7 +285,7 @@ export class ChainProvider extends JsonRpcProvider {
       ended.abort(null);
     });
     const attempt = { result, responding: null as ChainNode | null };
-    // A verifying provider leaves a slow node. Requests that went on waiting for it would fill the queue.
+    // Stop retrying once a verifying provider has switched away from this node. Requests that kept waiting for it would fill the queue.
     const isLeft = () => this.follower !== null && this.#url !== node.url;
     this.#waitUntilCaughtUp(node, timeoutMs, signal)
       .then(() => work(this.#link(node, timeoutMs, signal, isLeft)))
@@ -283,7 +295,8 @@ export class ChainProvider extends JsonRpcProvider {
 
   #respondingNode(from: ChainNode, timeoutMs: number): Promise<ChainNode | null> {
     if (this.#search?.from === from) return this.#search.found;
-    // A liar could flood a line that is already slow, and each slow request would ask it again.
+    // Omit nodes that have sent false data.
+    // Such a node could flood a connection that is already slow, and each slow request would probe it again.
     const nodes = this.#nodes.filter((node) => !this.#hasLied(node));
     const found = respondingNode(from, nodes, { timeoutMs, signal: this.#destroyed.signal }).finally(() => {
       if (this.#search?.found === found) this.#search = undefined;
@@ -292,7 +305,10 @@ export class ChainProvider extends JsonRpcProvider {
     return found;
   }
 
-  /** Runs at the first request, because another connection may have failed over since this one was made. */
+  /**
+   * Starts at the node to which another connection has failed over, if any.
+   * This runs at the first request, because the failover may have happened after this connection was created.
+   */
   #recallFailover(): void {
     const remembered = failoverFrom(this.#url)?.to;
     const position = this.#nodes.findIndex(({ url }) => url === remembered);
@@ -331,8 +347,8 @@ export class ChainProvider extends JsonRpcProvider {
   }
 
   /**
-   * After a failover, waits until the new node has all blocks that we have seen so far.
-   * Otherwise the new node could report a final transaction as missing. A follower notices a lagging node by itself.
+   * After a failover, waits until the new node has all blocks that we have seen so far. Otherwise the new node could report a final
+   * transaction as missing. A verifying provider skips this, because it detects a lagging node by itself.
    */
   async #waitUntilCaughtUp(node: ChainNode, timeoutMs: number, signal: AbortSignal): Promise<void> {
     if (this.follower !== null || this.#seen.node === node.url) return;

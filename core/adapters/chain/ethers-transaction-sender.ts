@@ -80,7 +80,7 @@ export class EthersTransactionSender implements TransactionSender {
     try {
       let nonce = await this.provider.getTransactionCount(account, 'pending');
       if (this.provider.follower === null) return nonce;
-      // A proved nonce counts only final transactions.
+      // A verifying provider's nonce counts only final transactions, so skip the nonces of our stored transactions that are still pending.
       for (const transaction of stored) if (transaction.nonce === nonce && (await occupiesNonce(this.provider, transaction))) nonce++;
       return nonce;
     } catch (error) {
@@ -186,7 +186,8 @@ export async function sendAndWait(
       });
       if (receipt?.status === 1) return receipt;
       if (receipt === null) {
-        // A proved nonce does not count the pending transaction of another program, so that one may win.
+        // Another transaction has used the nonce.
+        // With a verifying provider we retry, because its nonce does not count another program's pending transaction.
         if (provider.follower === null || attempt === REPLACEMENTS_MAX) throw transactionFailed('replaced');
         continue;
       }

@@ -1,4 +1,7 @@
-/** Finds a node that answers in place of a silent one, and remembers it. New connections of this process then begin there. */
+/**
+ * Finds another chain node when the current one does not respond.
+ * This switch, a failover, is remembered for an hour, so new connections of this process start at the working node.
+ */
 
 import { z } from 'zod';
 import { askFirst } from '../http/connection/several-hosts.ts';
@@ -10,7 +13,7 @@ import type { ChainNode } from './chain-node.ts';
  * If that takes this long too, we ask all other nodes.
  */
 export const silenceMs = 400;
-/** The quickest node may be far behind, so the others get this much longer. */
+/** After a node has responded, we wait this long for the others, because the quickest node may be many blocks behind. */
 const COMPARING_MS = 200;
 /** The chain grows while we ask, so nodes within this many blocks are equally good. */
 const LAG_BLOCKS_MAX = 5;

@@ -75,7 +75,10 @@ export function lowestReplacement(bid: Bid, prices: GasPrices, isLegacy: boolean
 export const least = (left: bigint, right: bigint): bigint => (left < right ? left : right);
 export const most = (left: bigint, right: bigint): bigint => (left > right ? left : right);
 
-/** `neededWei` is the lowest limit that would do. `method` is null if the transaction is already signed. */
+/**
+ * Returns the error for a fee above the limit. `neededWei` is the lowest limit that would be enough.
+ * `method` is null if the transaction is already signed.
+ */
 export function feeTooHigh(method: string | null, neededWei: bigint, limitWei: bigint): AppError {
   const needed = { decimal: formatCoins(roundedUp(neededWei)) };
   const limit = { decimal: formatCoins(limitWei) };

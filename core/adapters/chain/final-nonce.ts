@@ -1,4 +1,7 @@
-/** Reads an account's nonce for a transaction whose rules are checked on the index (core/sharing/outbox.ts, `Guard`). */
+/**
+ * Reads the nonce for a transaction that may be sent only after a check against the local chain index (see `Guard` in
+ * core/sharing/outbox.ts). That check must see all earlier transactions of the account, so this code also waits for the index to catch up.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import { poll } from '../system/polling.ts';
 import { asking } from './contract-events.ts';
@@ -16,7 +19,8 @@ export async function finalNonce(index: ChainIndex, account: Hex, signal?: Abort
   const read = asking(async () => {
     const tag = await finalStateTag(provider, network.chain.confirmations);
     if (tag !== 'latest') return { nonce: await provider.getTransactionCount(account, tag), block: tag };
-    // Our validators serve only the latest state. If the nonce is the same before and after the block's number, it is that block's.
+    // Our validators serve only the latest state, so read the nonce before and after the block number.
+    // If both reads agree, the nonce belongs to that block.
     const nonce = await provider.getTransactionCount(account, tag);
     const block = await provider.getBlockNumber();
     return nonce === (await provider.getTransactionCount(account, tag)) ? { nonce, block } : undefined;

@@ -3,7 +3,10 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 /** Full nodes keep the state of about 128 blocks. The rest is a margin for the blocks that arrive during a query. */
 const STATE_DEPTH_MAX = 100;
-/** After comparing the tag `finalized` with the confirmed block, we ask only for the newer of the two for this long. */
+/**
+ * A block can become final in two ways: by the node's tag `finalized`, or by enough confirmations.
+ * We remember for this long which way gives the newer block, to save the request for the other.
+ */
 const COMPARED_MS = 60_000;
 const comparisons = new WeakMap<ChainProvider, { readonly isTagNewer: boolean; readonly untilMs: number }>();
 
@@ -26,7 +29,10 @@ export async function finalStateTag(provider: ChainProvider, confirmations: numb
   return final === newest ? 'latest' : Math.max(final, newest - STATE_DEPTH_MAX);
 }
 
-/** Returns the result of the last comparison, or undefined if a new one is due. */
+/**
+ * Returns whether the tag `finalized` was at least as new as the confirmed block at the last comparison, or undefined if that comparison
+ * has expired.
+ */
 function isTagNewer(provider: ChainProvider): boolean | undefined {
   const last = comparisons.get(provider);
   return last !== undefined && performance.now() < last.untilMs ? last.isTagNewer : undefined;

@@ -1,4 +1,7 @@
-/** Gives the pure verifier its cryptography. */
+/**
+ * Creates a `ChainVerifier`, which checks that blocks were signed by the network's validators.
+ * That class does no input or output, so this function loads the hash and signature functions and passes them in.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import { ChainVerifier } from '../../ledger/chain-verifier.ts';
 import { loadKeccak256 } from '../ledger/wasm-keccak.ts';

@@ -1,4 +1,7 @@
-/** Requests to one node, without failover. */
+/**
+ * A small JSON-RPC client for one particular chain node.
+ * Unlike a provider, it never fails over to another node, so the caller knows which node has responded.
+ */
 import { type JsonRpcApiProvider, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
 import { z } from 'zod';
 import type { Payload } from './chain-node.ts';

@@ -1,8 +1,11 @@
-/** Asks several nodes the same question, and counts equal answers. */
+/**
+ * Collects the responses of several chain nodes to the same query, until enough of them are equal.
+ * This is how a program reads an external chain, where it cannot verify a single node's response.
+ */
 import { isError } from 'ethers';
 import { setResponseTimeout } from '../system/timeout.ts';
 
-/** Once enough nodes have given a number, the others get this much longer. */
+/** Once the replies are usable without being equal (gas prices, for example), we wait this much longer for the other nodes. */
 const GRACE_MS = 1000;
 
 export type Reply<Value> = PromiseSettledResult<Value>;
@@ -14,7 +17,7 @@ export interface Poll<Value> {
   readonly replies: readonly Reply<Value>[];
 }
 
-/** Returns equal texts for equal answers, and null for a failure that is no answer. A revert is an answer, because callers act on it. */
+/** Returns a text by which replies are compared, or null if the node has failed. A revert counts as a result, because callers act on it. */
 export function answerOf(reply: Reply<unknown>): string | null {
   if (reply.status === 'fulfilled') return JSON.stringify(reply.value);
   if (isError(reply.reason, 'CALL_EXCEPTION')) return `revert ${reply.reason.data?.toLowerCase() ?? '0x'}`;

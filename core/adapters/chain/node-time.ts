@@ -1,4 +1,6 @@
-/** Reads a node's clock. Nothing proves it, so it may only be shown. */
+/**
+ * Reads the current time according to a chain node. This time cannot be verified, so it may be displayed, but no decision may depend on it.
+ */
 import type { Provider } from 'ethers';
 
 /** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */

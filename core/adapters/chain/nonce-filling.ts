@@ -1,4 +1,7 @@
-/** Makes the transactions that a restored chain has lost invalid, by using their nonces. Only a network's own chain does that for free. */
+/**
+ * Invalidates the signed transactions that a chain has lost when it was restored from a backup. Anyone could send them again, so this code
+ * uses up their nonces with empty transfers. Such transfers are free only on a network's own chain.
+ */
 
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { fundedWeiMin } from '../../ledger/limits.ts';
@@ -9,7 +12,7 @@ import { finalReceipt, signed } from './transaction-delivery.ts';
 
 const BATCH = 64;
 
-/** Sends transfers of nothing until the account's next nonce is at least `until`. @throws AppError `CHAIN_*` */
+/** Sends transfers of zero coins until the account's next nonce is at least `until`. @throws AppError `CHAIN_*` */
 export const fillNonces = asking(async (provider: ChainProvider, account: ChainAccount, until: number, signal: AbortSignal) => {
   const { address, privateKey } = account;
   const { chainId } = await provider.getNetwork();
@@ -20,7 +23,7 @@ export const fillNonces = asking(async (provider: ChainProvider, account: ChainA
     // An account without coins may have only one waiting transaction.
     const batch = (await provider.getBalance(address)) < fundedWeiMin ? 1 : BATCH;
     for (let nonce = first; nonce < Math.min(until, first + batch); nonce++) await broadcast(provider, transferAt(nonce));
-    // A node may drop any of them, so only the first is sure to end.
+    // Wait only for the first transfer. A node may drop any of them, and the later ones would then never become final.
     await finalReceipt(provider, transferAt(first), { confirmations: 0, signal });
   }
 });

@@ -31,7 +31,8 @@ export async function transactionWithNonce(provider: Blocks, search: Search): Pr
       else first = start;
       continue;
     }
-    // Without old state, the account's next transaction shows on which side the nonce lies.
+    // The node does not keep old state.
+    // Instead, the nonce of the account's next transaction shows whether to search earlier or later blocks.
     const sent = await nextSent(provider, { ...search, first: start, last });
     if (sent === null) return null;
     const found = sent.transactions.find((transaction) => transaction.nonce === nonce);

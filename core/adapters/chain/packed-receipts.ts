@@ -1,4 +1,7 @@
-/** The compressed headers and receipts in a result of `vouchsafe_receipts` (docs/spec/formats-ledger.md, "JSON-RPC"). */
+/**
+ * Packs and unpacks the result of the JSON-RPC method `vouchsafe_receipts`: the headers and receipts of several blocks, compressed with
+ * Brotli. A client uses this method to read events without downloading the transactions (docs/spec/formats-ledger.md, "JSON-RPC").
+ */
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompressSync, constants } from 'node:zlib';
 import { DecodeError, Decoder, Encoder } from '../../base/codec.ts';
@@ -6,7 +9,7 @@ import { blockHeaderBytes, headerBytesMax } from '../../ledger/block.ts';
 import type { StoredBlock, StoredReceipts } from '../../ledger/chain-verifier.ts';
 import { batchBlocksMax, batchBytesMax } from '../../ledger/limits.ts';
 
-/** Leaves room for the length prefixes. */
+/** The limit after decompression. It is above a batch's limit, to allow for the length prefixes. */
 const unpackedBytesMax = 2 * batchBytesMax;
 const compression = { params: { [constants.BROTLI_PARAM_QUALITY]: 4 }, chunkSize: 262_144 };
 

@@ -1,4 +1,7 @@
-/** Copies enrolments and revocations from a network's earlier registry to its new one (docs/spec/version-1.md, "Splitting a PKG"). */
+/**
+ * Copies the members' enrolments and revocations from a network's earlier registry contract to its new one. A network gets a new registry
+ * when its single key service (the PKG) is split among several authorities (docs/spec/version-1.md, "Splitting a PKG").
+ */
 
 import { Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads whether a pseudonym is revoked. The registry can also revoke a pseudonym that never enrolled on the chain.
- * This check detects such a revocation, but ethers-chain-reader.ts does not.
+ * Reads from the registry contract whether a pseudonym (one of a member's accounts) is revoked. The registry can also revoke a pseudonym
+ * that never enrolled on the chain. This check detects such a revocation, but ethers-chain-reader.ts does not.
  */
 import type { JsonRpcProvider } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';

@@ -1,4 +1,7 @@
-/** Decodes the calls of a trade that carry a proof or a signature. Each function returns null if the data is another call. */
+/**
+ * Decodes a trade's contract calls that carry a proof or a signature, and the event that ends a sale.
+ * Each function returns null if the data belongs to another call or event.
+ */
 
 import { toHex } from '../../base/bytes.ts';
 import type { MarketCodec } from '../../sharing/evidence/calls.ts';

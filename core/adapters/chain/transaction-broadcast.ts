@@ -1,4 +1,7 @@
-/** Hands a signed transaction to the nodes, and interprets their response. */
+/**
+ * Sends a signed transaction to the chain nodes, and classifies the response: accepted, fee too low, or nonce taken by another pending
+ * transaction. transaction-delivery.ts then waits until the transaction is final.
+ */
 import { isError } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -16,8 +19,11 @@ export const mayBeRecorded = say`The transaction was refused. It is signed, so t
 export type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
 
 /**
- * Which nodes of a verified chain get the transaction. Any node may refuse it falsely, or accept it and drop it.
- * `current`: all others only after a refusal. `any`: all, and one acceptance is enough. `majority`: all, and most must accept.
+ * Which nodes of a network's own chain get the transaction.
+ * One may not be enough, because any node can refuse it falsely, or accept it and drop it.
+ * `current`: the current node, and all others only if it refuses.
+ * `any`: all nodes, and one acceptance is enough.
+ * `majority`: all nodes, and most of those that respond must accept.
  */
 export type Reach = 'current' | 'any' | 'majority';
 
@@ -49,7 +55,7 @@ export async function occupiesNonce(provider: ChainProvider, transaction: Signed
   }
 }
 
-/** Returns whether {@link broadcast} has failed with the answer of a node. */
+/** Returns whether {@link broadcast} failed because a node refused the transaction, and not because no node was reachable. */
 export function isRefusedTransaction(error: unknown): boolean {
   return isAppError(error, 'CHAIN_LIMIT_REACHED') || rpcErrorIn(error) !== undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * Sends a signed transaction and waits until it is final. If its fee becomes too low, signs a new version with a higher fee.
- * Invariant: all versions have the same nonce, so at most one of them takes effect. Any of them may be that one.
+ * Invariant: all versions have the same nonce, so at most one of them takes effect. That need not be the newest version.
  * Invariant: a transaction counts as replaced only if a final block holds a different call with its sender and nonce.
  */
 
@@ -18,7 +18,10 @@ import { finalBlock, finalStateTag } from './finality.ts';
 import { transactionWithNonce } from './nonce-search.ts';
 import { broadcast, isRefusedTransaction, type Reach, type Reception } from './transaction-broadcast.ts';
 
-/** The first attempts are quick, because our own chain needs less than a second. Hosted nodes count every call. */
+/**
+ * How often we poll for a receipt. The first polls are quick, because our own chain needs less than a second.
+ * Later polls slow down, because hosted nodes count every call.
+ */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };
 /** We send the transaction at the first attempt, after about 3 seconds, and then about every 10 seconds. */
 const sendsAt = (attempt: number): boolean => attempt === 0 || (attempt >= 6 && attempt % 3 === 0);
@@ -26,7 +29,10 @@ const sendsAt = (attempt: number): boolean => attempt === 0 || (attempt >= 6 && 
 const NEXT_NODE_ATTEMPT = 9;
 /** Until this attempt, we wait for the end of another program's transaction that has our nonce. */
 const RIVAL_ATTEMPT_MAX = 12;
-/** A node may report the nonce before it has the receipt, so we look this often before we search its blocks. */
+/**
+ * A node may report the nonce as used before it has the receipt, so we request the receipt this many times before we search the node's
+ * blocks.
+ */
 const MISSES_MAX = 5;
 /** After a refusal, we watch the nonce for about the time that a block takes. */
 const REFUSED_MS = 1_000;
@@ -90,7 +96,8 @@ export async function finalReceipt(
         return (await isFinal(minedIn)) ? outcome.receipt : undefined;
       }
       provider.askAnother();
-      // No verified block has the nonce, so a released validator has reported a false one. We send through a node that knows better.
+      // No verified block has used the nonce, so an older validator, which gives no proofs, may have lied about it.
+      // If the next node reports the nonce as free, keep sending through that node.
       if (provider.follower !== null && (await provider.getTransactionCount(from, 'latest')) <= nonce) return undefined;
     }
     if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
@@ -101,9 +108,12 @@ export async function finalReceipt(
   return poll(attempt, { ...receiptPace, signal });
 }
 
-/** Returns the block that has used the nonce, with our receipt, or with null for another call. Returns null if the node shows neither. */
+/**
+ * Searches for the block that has used the nonce. In the result, `receipt` is null if a different call has used it.
+ * Returns null if the node shows neither our receipt nor another call.
+ */
 async function outcomeInBlocks(provider: ChainProvider, { from, nonce, raw }: SignedTransaction, signal: AbortSignal | undefined) {
-  // A node that lags would be searched down to its first block.
+  // Skip a lagging node, because the search would run all the way down to its first block.
   if ((await provider.getTransactionCount(from, 'latest')) <= nonce) return null;
   const recorded = await transactionWithNonce(provider, {
     from,
@@ -119,12 +129,15 @@ async function outcomeInBlocks(provider: ChainProvider, { from, nonce, raw }: Si
   return receipt && { block, receipt };
 }
 
-/** Hashes cannot decide this, because a home that was restored from a backup does not know the versions that were signed later. */
+/**
+ * Compares two transactions by content.
+ * Comparing hashes is not enough, because a home that was restored from a backup does not know the versions that were signed later.
+ */
 function isSameCall(recorded: TransactionResponse, own: Transaction): boolean {
   return recorded.to === own.to && recorded.data === own.data && recorded.value === own.value;
 }
 
-/** A node that has dropped its index of old transactions may still have the receipts of their blocks. */
+/** Looks for a receipt among all receipts of a block. This can still work on a node that has dropped its index of old transactions. */
 async function receiptInBlock(provider: ChainProvider, hash: string, block: number): Promise<TransactionReceipt | null> {
   const receipts: unknown = await provider.send('eth_getBlockReceipts', [toQuantity(block)]).catch((error: unknown) => {
     if (isRefusal(error)) return null;
@@ -149,7 +162,7 @@ async function send(
     throw error;
   });
   if (reception.kind === 'rival' && attempt >= RIVAL_ATTEMPT_MAX) throw accountInUse(transaction.from);
-  // Outbidding a rival would cancel the other program's step.
+  // Do not raise the fee against a "rival", which is another program's transaction with our nonce, because that would cancel it.
   if (reception.kind === 'rival' || (reception.kind === 'taken' && attempt === 0)) return transaction;
   const next = await replacement(provider, transaction, reception, delivery);
   if (next === undefined) return transaction;
@@ -158,7 +171,10 @@ async function send(
   return next;
 }
 
-/** On a verified chain, a refusal is only a hint: the node may have passed the transaction on. */
+/**
+ * Returns whether the nonce gets used although the transaction was refused.
+ * On a verified chain we do not trust a refusal, because the node may still have forwarded the transaction.
+ */
 async function isRecordedDespite(error: unknown, provider: ChainProvider, { from, nonce }: SignedTransaction): Promise<boolean> {
   if (provider.follower === null || !isRefusedTransaction(error)) return false;
   const isUsed = async () => (await provider.getTransactionCount(from, 'latest')) > nonce || undefined;

@@ -52,7 +52,9 @@ const statusSchema = z.object({
     .max(groupsMax * groupMembersMax)
     .optional(),
   waitingMs: count.optional(),
-  /** Whether `cannotVote` rests on a recent write. Version 0.3.0 makes none, and omits this. */
+  /**
+   * Whether the validator has tested a write recently to determine `cannotVote`. Version 0.3.0 makes no such test, and omits this field.
+   */
   probesWrites: z.boolean().optional(),
   /** Absent in older releases, also for the peers. */
   isCaughtUp: z.boolean().optional(),

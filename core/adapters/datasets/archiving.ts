@@ -1,4 +1,7 @@
-/** Moves the files of finished deliveries into the home's archive. */
+/**
+ * Moves finished deliveries into the home's archive. A delivery is one bought period of a feed, such as an hour of readings.
+ * Each arrives as a folder and a few documents, so a subscriber would otherwise collect a great many small files.
+ */
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { memberKindsWhere } from '../../sharing/document-kinds.ts';
@@ -11,13 +14,17 @@ import { isArchived } from './received-files.ts';
 
 /** An archived table is read into memory as a whole, so a larger one keeps its folder. */
 export const TABLE_BYTES_MAX = 8 << 20;
-/** One commit blocks the process, and needs this much free space. */
+/** The approximate size of one batch. Writing a batch blocks the process, and needs this much free disk space. */
 const COMMIT_BYTES = 16 << 20;
 const archivedKinds = ['detail', 'record'].flatMap((part) => memberKindsWhere(({ inArchive }) => inArchive === part));
 
 export type FinishedDelivery = Omit<ArchivedDelivery, 'hasData'>;
 
-/** The archive must exist. After a crash or a failure, everything is readable, and the call can be repeated. @throws AppError `DISK_*` */
+/**
+ * Archives the deliveries in batches. The archive must exist.
+ * After a crash or a failure, all data is still readable, and the call can be repeated.
+ * @throws AppError `DISK_*`
+ */
 export async function archiveDeliveries(store: HomeStore, deliveries: readonly FinishedDelivery[]): Promise<void> {
   const left = deliveries.toReversed();
   while (left.length > 0) {
@@ -32,7 +39,10 @@ export async function archiveDeliveries(store: HomeStore, deliveries: readonly F
   }
 }
 
-/** It is synchronous, so a deletion cannot come between reading a file and storing it. */
+/**
+ * Adds the files to the archive, and then deletes them.
+ * This is synchronous, so no other task can delete a file between reading and storing it.
+ */
 function move(home: string, deliveries: readonly FinishedDelivery[], documents: readonly string[]): void {
   const folders = deliveries.map(({ offerId }) => folderName.received(offerId)).filter((name) => fitsArchive(join(home, name)));
   const paths = [...folders.flatMap((name) => [`${name}/table`, `${name}/table.json`]), ...documents];
@@ -49,7 +59,10 @@ function move(home: string, deliveries: readonly FinishedDelivery[], documents: 
   }
 }
 
-/** A feed sends no original file. A folder of an earlier release must be encrypted first. */
+/**
+ * Whether a folder can be archived. It must be small, and have no original file, which feeds never send.
+ * A folder of an earlier release must be encrypted first.
+ */
 function fitsArchive(folder: string): boolean {
   return tableBytes(folder) <= TABLE_BYTES_MAX && !existsSync(join(folder, 'original')) && plainDescription(folder) === undefined;
 }

@@ -1,7 +1,7 @@
 /**
- * Encrypts the dataset folders that earlier releases have written into a home.
- * Each file is replaced atomically, after its encrypted copy was read back. The description comes last, because it holds the old keys.
- * A crash or a full disk therefore leaves every folder readable, and the next call continues with the next file.
+ * Encrypts ("seals") the dataset folders that earlier releases have written into a home. Each file is replaced atomically, after its
+ * encrypted copy was read back. The folder's JSON description comes last, because it holds the old keys. After a crash or a full disk,
+ * every folder is therefore still readable, and the next call continues with the next file.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -16,19 +16,19 @@ import { damaged, KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
 import { type FolderKeys, folderName } from './home-folders.ts';
 import { fileIn, type KeyedFolder, plainDescription, storedFile, writeDescription } from './keyed-folder.ts';
 
-/** The files of earlier releases that tell about readings. Proofs are public, and stay as they are. */
+/** The files of earlier releases that reveal something about the readings. Proofs are public, so they are not encrypted. */
 const sealedNames = /^(?:table|original|column-\d+|commitment\.json|misread-units\.json)$/;
 
 export interface SealingWatch {
-  /** Gets the numbers of bytes. The last call has `done` equal to `total`. It is not called if there is nothing to do. */
+  /** Reports the progress in bytes. The last call has `done` equal to `total`. It is not called if there is nothing to do. */
   readonly onSealing?: ((done: number, total: number) => void) | undefined;
-  /** Gets one error if some folders stay as they are. */
+  /** Called once, with the first error, if some folders could not be encrypted. */
   readonly onNotSealed?: ((error: AppError) => void) | undefined;
 }
 
 /**
- * The caller must hold the home's lock, and nothing may read the folders during this call.
- * `datasetIds` limits the search among the home's own datasets.
+ * Encrypts all folders that need it. The caller must hold the home's lock, and nothing may read the folders during this call.
+ * If `datasetIds` is given, only these of the home's own datasets are checked.
  */
 export async function sealFolders(
   home: string,
@@ -69,7 +69,7 @@ export async function sealFolders(
   if (failure !== undefined) onNotSealed?.(notSealed(failure));
 }
 
-/** Only temporary folders have a dot in their name. */
+/** Lists the dataset folders of one kind, except for temporary folders, which have a dot in their name. */
 function folderNames(home: string, kind: string): string[] {
   if (!existsSync(join(home, kind))) return [];
   return readdirSync(join(home, kind)).flatMap((name) => (name.includes('.') ? [] : [`${kind}/${name}`]));

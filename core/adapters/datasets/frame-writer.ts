@@ -1,4 +1,7 @@
-/** Appends the frames of a table (table-file.ts) to a file. Node's thread pool compresses them while the caller makes the next block. */
+/**
+ * Writes a table's cells to a file as frames. A frame holds one column of one block of rows, compressed with zstd (see table-file.ts).
+ * Node's thread pool compresses the frames while the caller produces the next block.
+ */
 import { promisify } from 'node:util';
 import { zstdCompress, zstdCompressSync } from 'node:zlib';
 import { textsTooLong } from '../../dataset/import/refusals.ts';
@@ -16,7 +19,7 @@ const WAITING_BYTES_MAX = 16 << 20;
 const options = { chunkSize: 1 << 16 };
 
 /**
- * Lets `fill` put blocks of rows, and resolves when all of them are in the file. `fill` may reuse a block's memory.
+ * Calls `fill`, which passes blocks of rows to `put`. Resolves when all blocks are in the file. `fill` may reuse a block's memory.
  * @throws AppError `DATASET_TOO_LARGE`, `DISK_*`
  */
 export async function writeFrames<Result>(

@@ -1,6 +1,7 @@
 /**
- * Finds the readings that Vouchsafe 0.3.0 removed because of a mark beside them, and that an import now keeps or asks about.
- * It imports the original file into a temporary table, and compares the gaps. That happens once; the result is kept in the folder.
+ * Checks whether a dataset that Vouchsafe 0.3.0 imported is missing readings. That version removed some readings because of a "mark", such
+ * as a quality code in another column, where today's import keeps them or asks the user. This check imports the original file again into a
+ * temporary table, and compares the empty cells (gaps) of both tables. It runs once, and its result is saved in the dataset's folder.
  */
 
 import { rm } from 'node:fs/promises';
@@ -26,7 +27,7 @@ const resultName = 'removed-readings.json';
 /** What the home knows about the owner's choices in the earlier import. */
 export interface EarlierImport {
   readonly answers: ImportOptions;
-  /** The presets for files with this header may hold further answers. */
+  /** Saved import options. Those for files with the same header may hold further choices of the owner. */
   readonly presets: readonly { readonly header: readonly string[]; readonly answers: ImportOptions }[];
   readonly outliers: readonly ColumnOutliers[];
   /** The columns and sensors that were not imported. Null if that is unknown. */
@@ -43,7 +44,7 @@ export async function removedReadingsIn(folder: KeyedFolder, earlier: EarlierImp
   try {
     found = await withTable(folder, (stored) => compareWithFile(stored, file, temporaryFolder(`${folder.path}.gaps`), earlier));
   } catch (error) {
-    // The file needs options that were not kept, so a later check would fail too.
+    // Treat an import error as "nothing found". The file needs import options that were not saved, so a later check would fail too.
     if (!isAppError(error) || !/^(?:DATASET_(?!SOURCE_UNREADABLE)|ARGUMENT_)/.test(error.code)) throw error;
   }
   await ifWritable(() => writeNote(folder, resultName, JSON.stringify(found)));
@@ -56,7 +57,8 @@ export function confirmGapsIn(folder: KeyedFolder): Promise<void> {
 }
 
 async function compareWithFile(stored: Table, file: InputFile, scratch: KeyedFolder, earlier: EarlierImport): Promise<RemovedReadings[]> {
-  // A machine whose values were all removed has no column, and leaves no gap if the others share its times.
+  // Check the header for marks even if the table has no gaps.
+  // A machine whose values were all removed has no column, and causes no gap if other machines have the same times.
   if (!hasMark(await readHeader(file, earlier.answers)) && !(await hasGaps(stored))) return [];
   const read = (options: ImportOptions) => inspectTable(file, {}, { defaultsToUtc: true, ...options });
   const first = await read(earlier.answers);
@@ -81,7 +83,10 @@ async function hasGaps(table: Table): Promise<boolean> {
   return false;
 }
 
-/** A lineage does not keep these answers. The owner may have called any outlier missing, so none counts. */
+/**
+ * Reconstructs the import options about missing and bad values, which the dataset's stored history (its lineage) does not keep.
+ * The owner may have declared any outlier missing, so all outliers are treated as missing.
+ */
 function answersAboutValues({ header, questions }: Reading, { presets }: EarlierImport): ImportOptions[] {
   const preset = presets.findLast((each) => each.header.join('\n') === header.join('\n'));
   const { codes = {}, badUnknowns = [], missing = [] } = preset?.answers ?? {};
@@ -92,7 +97,10 @@ function answersAboutValues({ header, questions }: Reading, { presets }: Earlier
   return hasAnswers ? [{ codes, badUnknowns, missing }, ...aboutOutliers] : aboutOutliers;
 }
 
-/** Returns null if the tables have different rows. */
+/**
+ * Imports the file into `scratch`, and returns the readings that the stored table lacks.
+ * Returns null if the tables have different numbers of rows.
+ */
 async function compareWithReading(stored: Table, reading: Reading, scratch: KeyedFolder, earlier: EarlierImport) {
   let outliers: readonly ColumnOutliers[] = [];
   const fill = async (room: TableRoom) => {
@@ -107,7 +115,7 @@ async function compareWithReading(stored: Table, reading: Reading, scratch: Keye
       const found: RemovedReadings[] = [];
       for (const pair of pairsOf(stored, fresh, reading, earlier.leftOut)) {
         const removed = await removedBetween(stored, fresh, pair);
-        // The owner has named these numbers as missing.
+        // Do not count the outliers that the owner chose to treat as missing.
         const chosen = Math.max(0, cellsAt(earlier.outliers, pair.stored) - cellsAt(outliers, pair.fresh));
         if (removed !== null && removed.count > chosen)
           found.push(chosen === 0 ? removed : { ...removed, count: removed.count - chosen, example: null });
@@ -119,7 +127,10 @@ async function compareWithReading(stored: Table, reading: Reading, scratch: Keye
   }
 }
 
-/** The earlier import may have added the name of the file's column to a sensor's name, or have used that name alone. */
+/**
+ * Matches the number columns of the new table with those of the stored table, by title.
+ * The earlier import may have added the name of the file's column to a sensor's name, or have used that name alone.
+ */
 function pairsOf(stored: Table, fresh: Table, { recipe }: Reading, leftOut: readonly string[] | null): ColumnPair[] {
   const titles = stored.columns.map(({ title }) => title);
   const recipes = new Map<string, ColumnRecipe>(choosableOf(recipe).map((column) => [column.title ?? column.name, column]));

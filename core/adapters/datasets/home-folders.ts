@@ -28,7 +28,7 @@ export const datasetPaths = {
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),
 } as const;
 
-/** The places of a home's data. The methods that end in `Files` add the key. */
+/** The paths of a home's data. The methods that end in `Files` return the folder's encryption key with its path. */
 export class HomeFolders {
   protected readonly home: string;
   readonly keyOf: FolderKeys;

@@ -1,7 +1,8 @@
 /**
- * A folder whose files are encrypted under one key, each file with a key derived for its name (docs/spec/formats-files.md).
- * Folders of earlier releases are readable before and during their conversion (folder-sealing.ts), so a full disk blocks nothing.
- * Invariant: a folder's description is encrypted last. If it is encrypted, only authenticated files are read.
+ * Reads and writes the encrypted files in a dataset's folder. Each file's key is derived from the folder's key and the file's name
+ * (docs/spec/formats-files.md). The folder's "description" is its JSON metadata file. Folders of earlier releases stay readable before and
+ * while they are encrypted (folder-sealing.ts), so a full disk blocks nothing.
+ * Invariant: the description is encrypted last. Once it is encrypted, only authenticated files are read.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -22,7 +23,10 @@ export interface KeyedFolder {
 const descriptionNames = ['table.json', 'dataset.json'] as const;
 type DescriptionName = (typeof descriptionNames)[number];
 
-/** The member that holds the encrypted description. Earlier releases quote its name when they refuse the file. */
+/**
+ * The JSON field that holds the encrypted description.
+ * Its name is a message to the user, because earlier releases quote the name when they refuse the file.
+ */
 const SEALED = 'Update Vouchsafe to open this encrypted data';
 const SEALED_VERSION = 3;
 const keyShape = z.custom<Hex>((value) => isHex(value) && value.length === 66).optional();
@@ -34,12 +38,12 @@ export function temporaryFolder(path: string): KeyedFolder {
   return { path, key: randomKey() };
 }
 
-/** Returns the place and the key for writing a file. */
+/** Returns the path and the key for writing a file. */
 export function fileIn({ path, key }: KeyedFolder, name: string): { readonly path: string; readonly key: Hex } {
   return { path: join(path, name), key: toHex(subkey(fromHex(key), `file:${name}`)) };
 }
 
-/** Returns the place and the key for reading a file. */
+/** Returns the path and the key for reading a file. A file of an earlier release may have an old key, or none. */
 export async function storedFile(folder: KeyedFolder, name: string): Promise<KeyedPath> {
   const file = fileIn(folder, name);
   const plain = plainDescription(folder.path);

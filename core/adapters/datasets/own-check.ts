@@ -1,6 +1,7 @@
 /**
- * Lets an owner check its encrypted file without computing the commitment a second time.
- * A note links the root to the SHA-256 of the bytes that gave this root. A file with the same bytes passes the buyer's check.
+ * Lets an owner check a dataset's encrypted file without computing the dataset's root (the hash to which proofs refer) a second time.
+ * When the root is computed, a small file, the note, records it with the SHA-256 of the payload, which is the data before encryption.
+ * An encrypted file that contains the same payload will pass the buyer's check.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { ByteSource } from '../../base/byte-source.ts';
@@ -14,7 +15,7 @@ import { payloadOf, readTableDocument } from './table-folder.ts';
 const noteName = 'payload-hashes';
 const truncated = () => new MalformedTable('the payload is truncated');
 
-/** Notes the bytes from which `root` was just computed. The commitment covers the original file by its stored hash. */
+/** Records the hash of the payload from which `root` was just computed. For the original file it uses the stored hash, as the root does. */
 export async function notePayload(folder: KeyedFolder, seed: Hex, root: bigint): Promise<void> {
   const payload = await payloadOf(folder, seed);
   const bytes = new ByteSource(payload.source(), truncated);

@@ -1,4 +1,7 @@
-/** Reads the payload of a dataset's encrypted file, and opens its seal if it has one. */
+/**
+ * Decrypts a dataset's file, and streams its content, the payload. The payload of a sealed share has a second layer of encryption, whose
+ * "inner key" only the owner and its partners have. That layer is removed too.
+ */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
@@ -13,7 +16,7 @@ export interface TableKey {
   readonly innerKey?: Uint8Array | undefined;
 }
 
-/** `origin` is the unchecked text in the seal, or null if the payload has no seal. */
+/** `origin` is the sealed payload's statement of who made it, which the caller must verify. It is null if the payload is not sealed. */
 export type Payload = PayloadStream & { readonly origin: string | null };
 
 /** The error codes that mean that the file cannot be decrypted with the given key. */
@@ -39,7 +42,7 @@ export class PayloadIsSealed extends Error {
   }
 }
 
-/** @throws PayloadIsSealed, MalformedTable, and the errors of `readDecrypted` */
+/** Calls `read` with the decrypted payload. @throws PayloadIsSealed, MalformedTable, and the errors of `readDecrypted` */
 export function readPayload<Result>(
   inputPath: string,
   { key, label, innerKey }: TableKey,

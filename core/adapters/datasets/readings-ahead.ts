@@ -1,6 +1,6 @@
 /**
- * Creates the proofs for the readings of recorded tables, and stores the proofs until they are sent to a market.
- * This work needs no private key and no network connection.
+ * Creates the zero-knowledge proofs for a recorded dataset's readings ahead of time, and stores them until they are sent to the market
+ * contract. This work needs no private key and no network connection.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -60,7 +60,10 @@ export async function proveSegments(
 
 const proveOnce = createSharedTasks<ProvedStatement>();
 
-/** Concurrent callers share the lookup and the storing too. A later caller therefore finds either the task or the stored proof. */
+/**
+ * Returns the stored proof of a segment, or creates it. Concurrent callers share one task, which includes the lookup and the storing.
+ * A later caller therefore finds either the task or the stored proof.
+ */
 function proveSegment(
   { tables, prover, key }: ReadingsTools,
   { datasetId, position, proofs }: Segments,

@@ -1,4 +1,7 @@
-/** Finds received data, which is either in its folder or in the home's archive. */
+/**
+ * Finds the data that a buyer has received.
+ * A purchase is stored in the folder `received/<offer id>`, but finished deliveries of a feed are later moved into the home's archive.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { archiveOf } from '../home/archive.ts';
@@ -13,7 +16,7 @@ export function isArchived(folder: string): boolean {
   return place !== undefined && place.archive.paths(place.prefix).length > 0;
 }
 
-/** Look in the folder first, because a file can move into the archive at any time. */
+/** Reads a file from the archive. Callers must try the folder first, because a file can move into the archive at any time. */
 export function archivedFile(folder: string, name: string): Uint8Array | undefined {
   const place = placeOf(folder);
   return place?.archive.read(place.prefix + name);

@@ -1,6 +1,7 @@
 /**
  * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/spec/trade.md, "The judge").
- * A buyer runs this check before confirming a sale. The judge runs the same check, so both reach the same result.
+ * A buyer runs this check before confirming a sale.
+ * If the buyer does not confirm, the operator's judge service runs the same check, so both reach the same result.
  */
 
 import { mkdir, rm } from 'node:fs/promises';
@@ -88,7 +89,10 @@ export async function openTable(
 
 class FalseOrigin extends Error {}
 
-/** Checks the signature against the expected root, before any cell is unpacked. The table must then give that root. */
+/**
+ * Checks that the owner has signed a sealed payload for the expected root hash, before any cell is unpacked.
+ * The caller then checks that the table has that root.
+ */
 function requireOrigin(text: string | null, manifest: Manifest, expected: ExpectedTable): CheckedSeal | undefined {
   const { origin } = expected;
   const seal =

@@ -11,7 +11,10 @@ import { fileIn, type KeyedFolder, storedFile } from './keyed-folder.ts';
 import { describeFolder, readTableDocument } from './table-folder.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
-/** `columns` may differ from the stored columns only in their units. If the copy fails, this function deletes the folder `target`. */
+/**
+ * Copies the table to the new folder `target`, and deletes that folder if the copy fails.
+ * `columns` may differ from the stored columns only in their units.
+ */
 export async function copyTable(source: KeyedFolder, target: KeyedFolder, columns: readonly Column[]): Promise<void> {
   const { seal: _, ...document } = await readTableDocument(source);
   try {

@@ -1,4 +1,7 @@
-/** Cuts a stored table: writes the part to a new folder, or describes it without writing anything. */
+/**
+ * Cuts a "part" out of a stored table. A part is a new dataset with chosen columns and a time range of the table.
+ * These functions write the part to a new folder, or describe what it would contain without writing anything.
+ */
 import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
 import { type CutTable, cutBlocks, cutInto, cutView, describeCut, firstCells } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
@@ -22,7 +25,7 @@ export interface CutContents extends CutTable {
   readonly firstRows: readonly (readonly string[])[];
 }
 
-/** @throws AppError `PART_INVALID`, `PART_EMPTY` */
+/** Describes the part's columns, size and first rows. @throws AppError `PART_INVALID`, `PART_EMPTY` */
 export function cutContentsOf(source: KeyedFolder, choice: CutChoice): Promise<CutContents> {
   return withTable(source, async (table) => {
     const plan = await planCut(table, choice);
@@ -40,7 +43,10 @@ export function cutContentsOf(source: KeyedFolder, choice: CutChoice): Promise<C
   });
 }
 
-/** Returns the columns of the part with their facts. `source` is a column's position in the table. Errors: see {@link cutContentsOf}. */
+/**
+ * Returns the columns of the part with their statistics (facts). `source` is a column's position in the table.
+ * Errors: see {@link cutContentsOf}.
+ */
 export function cutFactsOf(source: KeyedFolder, choice: CutChoice): Promise<(KnownColumn & { readonly source: number })[]> {
   return withTable(source, async (table) => {
     const plan = await planCut(table, choice);

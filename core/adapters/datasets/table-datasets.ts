@@ -1,4 +1,8 @@
-/** Manages the files of a home's datasets of format version 2: tables, commitments, proofs, encrypted payloads and received data. */
+/**
+ * All file operations on a home's own and received datasets (format version 2): importing, hashing, encrypting, checking and exporting
+ * them. A dataset's commitment is the hash of its table to which proofs refer. Its payload is the content that is encrypted for buyers.
+ * A part, or "cut", is a new dataset with chosen columns and a time range of another one.
+ */
 
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
@@ -87,7 +91,9 @@ export interface TableFacts {
   readonly seed: Hex;
 }
 
-/** A dataset to encrypt. With `seal`, its payload is sealed first. */
+/**
+ * A dataset to encrypt. With `seal`, its payload first gets an inner layer of encryption, which only the partners of a share can remove.
+ */
 interface EncryptedFacts extends TableFacts {
   readonly seal?: Sealing | undefined;
 }
@@ -114,15 +120,21 @@ export interface ImportChoices {
   readonly fileName?: string;
   /** The owner's import options for the file's format. */
   readonly answers?: ImportOptions;
-  /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
+  /**
+   * The topics of the warnings that the user has accepted.
+   * If set, the import is refused if the file has any other ambiguity or would lose other data (doubts.ts).
+   */
   readonly accepted?: readonly string[];
-  /** If set, the import is refused if it would read dates or numbers in another way without an answer that says so. */
+  /**
+   * The expected notation of dates and numbers.
+   * If set, the import is refused if it would use another notation that `answers` does not ask for.
+   */
   readonly like?: Notation;
   /** Whether the dataset keeps the imported file. The default is true. */
   readonly original?: boolean;
 }
 
-/** What only an import knows about the lineage of its dataset. */
+/** The facts about a dataset's origin (its lineage) that are known only during the import, such as the hashes of the files. */
 type ImportSource = Pick<Lineage, 'file' | 'files' | 'reading' | 'period' | 'outliers'> & { readonly beyond: BeyondTable };
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
@@ -159,7 +171,8 @@ export class TableDatasets extends HomeFolders {
     let isInspected = false;
     const listed = await loadInputs(source, signal);
     const { files } = listed;
-    // The progress reaches one half just before the first write. A command handles stop signals from then on.
+    // Inspecting is the first half of the progress, and writing is the second.
+    // Report 50 % only just before the first write, because a command starts to handle stop signals at that point.
     const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : Math.min(done, total - 1), 2 * total);
     const reading = await inspectTable(
       source,
@@ -316,7 +329,10 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.ownFiles(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
   }
 
-  /** Returns the preview of a part that is not made yet. It has no seed, so its salt means nothing. */
+  /**
+   * Returns the preview of a part that has not been created yet.
+   * The part has no random seed yet, so the preview's salt is only a placeholder.
+   */
   cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel): Promise<string> {
     return withTable(this.ownFiles(datasetId), async (table) =>
       previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
@@ -347,7 +363,7 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.receivedFiles(offerId), (table) => matchesDelivery(table, delivery));
   }
 
-  /** Tells which periods a subscription's growing table lacks. */
+  /** Returns which of `periods` are missing from the table that collects a subscription's deliveries. */
   deliveriesHeld(target: GrowingTarget, periods: readonly number[], { signal }: TransferOptions): Promise<Holdings> {
     return deliveriesHeld(target, periods, signal);
   }
@@ -380,7 +396,10 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.receivedFiles(offerId), extentOf);
   }
 
-  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. A changed file gives zero. */
+  /**
+   * Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file.
+   * The hash of a damaged file is reported as zero.
+   */
   async recompute(
     offerId: string,
     datasetId: Hex,
@@ -405,12 +424,17 @@ export class TableDatasets extends HomeFolders {
     return { datasetRoot: root, payloadBytes: bytes, manifestHash: manifestHashOf(manifest) };
   }
 
-  /** A restored dataset has no stored commitment. Concurrent calls wait for each other, so only the first hashes the table. */
+  /**
+   * Returns the stored commitment, or computes it if there is none, as after a restore.
+   * Concurrent calls wait for each other, so only the first hashes the table.
+   */
   commitment(facts: TableFacts, options: TransferOptions = {}): Promise<Commitment> {
     return this.#committing(facts.datasetId, () => this.#commitment(facts, options));
   }
 
-  /** Recomputes the root of an own dataset from its table, without the stored commitment. A changed file gives zero. */
+  /**
+   * Recomputes the root of one of the owner's datasets from its table, ignoring the stored commitment. Returns zero if the file is damaged.
+   */
   recomputeOwn(facts: TableFacts, options: TransferOptions): Promise<bigint> {
     const root = this.#hashOwn(facts, options).then((commitment) => commitment.root);
     return unlessDamaged(root, 0n);
@@ -612,10 +636,11 @@ function checked(folder: KeyedFolder): KeyedFolder {
   return { ...folder, path: `${folder.path}.check` };
 }
 
-/** @throws AppError `DATASET_NO_COLUMN` */
+/** Returns the indexes of the named columns, or undefined if all are to be imported. @throws AppError `DATASET_NO_COLUMN` */
 function indexesOfColumns({ recipe }: Reading, names: readonly string[] | undefined): readonly number[] | undefined {
   const found = choosableOf(recipe);
-  // A preset from a file of one machine also lists the columns of the time and the machine.
+  // Accept the names of the file's own columns too.
+  // Import settings that were saved for a file with one machine also list its time and machine columns.
   const known = recipe.plan.series?.values === undefined ? found : [...found, ...recipe.columns];
   const missing = names?.find((name) => known.every((column) => !isAmong([name], column)));
   if (missing !== undefined) throw noColumn(missing);

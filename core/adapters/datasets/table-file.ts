@@ -122,7 +122,7 @@ export class TableFile implements Table, TableBlocks {
     const begin = (this.#offsets[frame] as number) + LENGTH_BYTES;
     const compressed = await readExactly(this.#file, begin, (this.#offsets[frame + 1] as number) - begin);
     try {
-      // Each chunk of the output costs a trip to another thread.
+      // Use one large output chunk, because each chunk costs a round trip to the thread pool.
       return await unpackFrame(compressed, { maxOutputLength: bytesMax, chunkSize: Math.min(bytesMax, INTEGER_FRAME_BYTES_MAX) + 64 });
     } catch (error) {
       // Rethrow errors of this machine, such as a lack of memory. They do not mean that the table is malformed.

@@ -28,7 +28,7 @@ const originalName = 'original';
 const scratchName = 'scratch';
 const nameBytesMax = 255;
 
-/** Parsing drops the keys in the descriptions of earlier releases. */
+/** The schema of `table.json`. Earlier releases also stored encryption keys in this file, and parsing drops them. */
 const documentShape = z.object({
   version: z.literal(2),
   columns: z.array(columnShape),
@@ -38,7 +38,10 @@ const documentShape = z.object({
   seed: z.custom<Hex>(isHex).nullable(),
   /** Set if the table was unpacked from a sealed payload. */
   seal: checkedSealSchema.exactOptional(),
-  /** Missing if Vouchsafe 0.3.0 or earlier made the table (gap-check.ts). It stands here because backups leave notes out. */
+  /**
+   * Missing if Vouchsafe 0.3.0 or earlier made the table, which must then be checked for removed readings (gap-check.ts).
+   * The flag is stored here, because backups omit the check's result file.
+   */
   areGapsChecked: z.literal(true).exactOptional(),
 });
 
@@ -160,7 +163,8 @@ export async function withTable<Result>(
 }
 
 /**
- * Returns the size and the manifest of a folder's payload, and a function `source` that reads it. You can call `source` more than once.
+ * Returns a folder's payload, the content that is encrypted for buyers: its size, its manifest, and a function `source` that reads it.
+ * You can call `source` more than once.
  */
 export async function payloadOf(
   folder: KeyedFolder,

@@ -1,4 +1,7 @@
-/** Computes the previews of stored tables. */
+/**
+ * Recomputes the preview of a received table.
+ * A preview is the chart, and perhaps some rows, that the buyer saw before paying, so the two can be compared.
+ */
 import { assert } from '../../base/assert.ts';
 import { fromHex } from '../../base/bytes.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
@@ -6,7 +9,7 @@ import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 import { withTable } from './table-folder.ts';
 
-/** Computes the preview of a table that was unpacked from a payload. The buyer and the judge both use this function. */
+/** The buyer uses this function, and so does the operator's judge service, which checks sales that the buyer does not confirm. */
 export function previewOfReceived(folder: KeyedFolder, level: PreviewLevel, signal?: AbortSignal): Promise<string> {
   return withTable(folder, (table, { seed }) => {
     assert(seed !== null, 'an unpacked table must have a seed');

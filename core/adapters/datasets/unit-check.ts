@@ -1,6 +1,7 @@
 /**
- * Compares the units of an owner's dataset with its original file, once. The result is kept in the dataset's folder.
- * An import marks its units as right, because the owner has seen every doubt about them.
+ * Finds columns whose unit was misread when a dataset was imported, by comparing the stored units with the original file.
+ * The check runs once, and its result is saved in the dataset's folder.
+ * A new import skips the check by marking its units as right, because the owner has already seen every warning about them.
  */
 
 import { z } from 'zod';

@@ -1,6 +1,7 @@
 /**
- * Unpacks a table's frame with the same result on every version of Node, because a buyer and its judges must agree.
- * Only the first zstd frame counts, and a truncated one gives what it holds. Newer versions of Node would read on, or throw.
+ * Decompresses one zstd frame of a table, with the same result on every version of Node. This matters because a buyer and the judges who
+ * check a sale must agree on whether the data is valid. Bytes after the first frame are ignored, and a truncated frame yields the data that
+ * it has. Newer versions of Node would otherwise continue with the next frame, or throw.
  */
 import { promisify } from 'node:util';
 import { constants, type ZstdOptions, zstdDecompress } from 'node:zlib';

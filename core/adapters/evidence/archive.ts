@@ -1,4 +1,7 @@
-/** Writes and reads the ZIP container of an evidence file. The reader treats the file as hostile, and unpacks nothing by its name. */
+/**
+ * Writes and reads the ZIP container of an evidence file, with which an auditor verifies a trade offline.
+ * The reader treats the file as hostile, and never uses an entry's name as a path on disk.
+ */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Entry } from 'yauzl';
@@ -22,7 +25,8 @@ export function packEvidence(files: ReadonlyMap<string, string>, table: AsyncIte
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
   zip.on('error', (error: Error) => output.destroy(error));
-  // The library would compress all buffers at once, which takes much memory for thousands of small proofs.
+  // Compress only the main document.
+  // The library compresses all buffers at once, which would take much memory for thousands of small proofs.
   for (const [name, text] of files) zip.addBuffer(Buffer.from(text), name, { compress: name === DOCUMENT_NAME, forceDosTimestamp: true });
   if (table !== null) {
     const frames = Readable.from(table, { objectMode: false });

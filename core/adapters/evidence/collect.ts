@@ -1,4 +1,8 @@
-/** Fetches the evidence of one ended trade from the chain. Blocks are cut down to inclusion proofs, which hide other members' trades. */
+/**
+ * Fetches from the chain what an auditor needs to verify one finished trade offline: the transaction of each step, the validators'
+ * signatures, and the proofs of the readings.
+ * Instead of whole blocks, the evidence holds Merkle inclusion proofs, which do not reveal other members' trades.
+ */
 import { type Log, Transaction, toBeHex } from 'ethers';
 import type { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
@@ -42,7 +46,8 @@ interface EndedTrade {
 export const collectEvidence = asking(
   async (provider: ChainProvider, trade: EndedTrade, signal: AbortSignal): Promise<Pick<Evidence, 'chain' | 'readings'>> => {
     const events = mapSteps(eventNames, (name, step) => {
-      // An offer that was made several times was bought in its last version. After a split of the PKG, the first of two records counts.
+      // Use the last event, because an offer that was made several times was bought in its last version.
+      // The exception is the dataset's record: after the key service was split among authorities, there can be two, and the first counts.
       const matching = trade.timeline.filter(({ event }) => event === name);
       return required(matching.at(step === 'record' ? 0 : -1));
     });
@@ -66,7 +71,8 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
   });
   if (Object.values(located).some(({ index }) => index < 0)) throw missingHistory();
 
-  // A home keeps no certificates. If a node lacks one or sends a false one, the search asks the other nodes.
+  // Fetch the blocks' certificates (the validators' signed votes), which a home does not store.
+  // If a node lacks one or sends a false one, the search asks the other nodes.
   const found = await follower.search(async ({ client }) => {
     const certified = await awaitSteps(located, ({ linked }) => client.certifiedBlock(linked.block.header.height));
     const validatorChanges = await fetchChanges(client, verifier, located.ending.linked.block.header.epoch);
@@ -151,7 +157,10 @@ async function fetchReadings(
   return columns.every(([first]) => first?.before === '0') ? columns.flat() : [];
 }
 
-/** Starts at a column's last proof, because other members can send first proofs that lead nowhere. */
+/**
+ * Orders a column's proofs, each of which continues from the state of the one before.
+ * It works backwards from the last proof, because other members can send first proofs that lead nowhere.
+ */
 function linkBackwards(summary: bigint, byNextState: ReadonlyMap<string, ReadingsProof>): ReadingsProof[] {
   const proofs: ReadingsProof[] = [];
   let proof = byNextState.get(`${summary} 0`);

@@ -1,4 +1,8 @@
-/** Gives the pure checks of evidence their cryptography and the contracts' ABIs. Saving and verifying both run these checks. */
+/**
+ * Checks the transactions in an evidence file, which lets an auditor verify a trade offline, and returns the trade that they record.
+ * The checks themselves do no input or output, so this file loads their cryptography and the contracts' ABIs.
+ * It runs both when evidence is saved and when it is verified.
+ */
 import type { Evidence } from '../../sharing/evidence/document.ts';
 import { checkTrade, type RecordedTrade } from '../../sharing/evidence/trade.ts';
 import { checkTransactions } from '../../sharing/evidence/transactions.ts';

@@ -1,6 +1,7 @@
 /**
- * The traded table inside an evidence file. It has the format of a payload (docs/spec/proofs.md), with only what the root covers.
- * It therefore lacks the time zone and the name of the owner's original file. That file stays out too, because it can hold far more.
+ * Writes and checks the traded table inside an evidence file, with which an auditor verifies a trade offline. The table has the format that
+ * buyers receive (docs/spec/proofs.md), but holds only what the dataset's root hash on the chain covers. It therefore lacks the time zone
+ * and the name of the owner's original file. That file is omitted too, because it can hold far more data than the table.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -47,7 +48,8 @@ interface Expected {
 }
 
 /**
- * Calls `use` with the table, if it is the traded one. Meanwhile it lies in a temporary folder, whose key exists only in memory.
+ * Checks that the table is the one that was traded, and then calls `use` with it.
+ * The table is unpacked into an encrypted temporary folder, whose key exists only in memory.
  * @throws VerificationError
  */
 export async function withCheckedTable<Result>(
@@ -87,7 +89,7 @@ async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }:
   const commitment = await commitTable(table, facts, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
   if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
 
-  // The proof says the same, but this check also holds against somebody who can forge proofs.
+  // Check the conditions directly on the data. The proof shows the same, but this check also catches somebody who can forge proofs.
   const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
   const meetsConditions =
     isMet(tryColumns(requirement, columns, positions), true) && !(await hasTextOfSameNumber(table, requirement, positions));

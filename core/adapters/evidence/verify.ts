@@ -1,4 +1,7 @@
-/** Verifies an evidence file against the verifier's own network file. It needs no home and no connection (docs/spec/evidence.md). */
+/**
+ * Verifies an evidence file, which an owner or buyer has saved to prove a trade to an auditor.
+ * The check trusts only the network file that the auditor supplies. It needs no home and no connection (docs/spec/evidence.md).
+ */
 import { setImmediate } from 'node:timers/promises';
 import { bn254 } from '@noble/curves/bn254.js';
 import { AppError } from '../../base/app-error.ts';
@@ -60,7 +63,10 @@ export async function verifyEvidence({ path, networkFile, saveData }: Verificati
   }
 }
 
-/** The keys come from the verifier's network file. The copies inside the evidence exist only for snarkjs. */
+/**
+ * Verifies each proof with the keys from the auditor's network file.
+ * The keys inside the evidence are not trusted, and exist only for checks with snarkjs.
+ */
 async function verifyProofs({ proofs, market }: RecordedTrade, { signal, onProgress }: TransferOptions): Promise<void> {
   for (const [index, { name, circuit, publicSignals, proof }] of proofs.entries()) {
     await setImmediate(); // lets a cancellation arrive
@@ -92,7 +98,7 @@ function describeEvidence(evidence: Evidence, trade: RecordedTrade, { network, s
     terms: statedIn(trade.offerDescription).terms,
     outcome,
     summary: describeOutcome(trade),
-    // No proof covers the request's title, its keywords, or its demand for a confirmed name.
+    // Omit the request's title, its keywords and its demand for a confirmed name, because no proof covers them.
     conditions: { version: trade.requirement.version, slots: trade.requirement.slots, keywords: [] },
     columns: trade.mapping.columns,
     steps: stepNames.map((step) => {

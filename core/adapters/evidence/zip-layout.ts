@@ -1,7 +1,7 @@
 /**
- * Checks that a ZIP file can be read in only one way (PKWARE's APPNOTE, section 4.3).
- * Programs disagree about files with gaps, comments or extra fields. For example, if two archives are joined, some programs read the
- * first and others the second. A forger could thus show us the true report, and a person a false one.
+ * Checks that the ZIP file with a trade's evidence can be read in only one way (PKWARE's APPNOTE, section 4.3). Programs disagree about
+ * files with gaps, comments or extra fields. For example, if two archives are joined, some programs read the first and others the second. A
+ * forger could use this to pass our verification, while a person who unzips the file sees a false report.
  */
 import type { Entry } from 'yauzl';
 import type { RandomBytes } from '../import/input-bytes.ts';

@@ -1,4 +1,7 @@
-/** Exports a stretch of a feed's or fleet's deliveries as one file, with its table's columns. Only one delivery is open at a time. */
+/**
+ * Exports a time range of subscribed data as one file. The data is stored as deliveries, each of which is one bought period of a feed.
+ * For a fleet, which combines the feeds of many machines, the file also has a column for the machine. Only one delivery is open at a time.
+ */
 import type { Sentence } from '../../base/sentence.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
@@ -8,16 +11,18 @@ import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './gr
 import type { ListedSeries, WrittenCheck } from './growing/shapes.ts';
 import { exportPieces } from './pieces.ts';
 
-/** The stretch holds `fromMs`, but not `untilMs`. `columns` are those of the subscribed version. */
+/**
+ * What to export. The time range includes `fromMs`, but not `untilMs`. `columns` are those of the feed's version that was subscribed to.
+ */
 export interface FeedStretch {
   readonly columns: readonly ListedSeries[];
   readonly fromMs: number;
   readonly untilMs: number;
-  /** For the description beside the file. */
+  /** Says where the data came from, for the description that is written beside the file. */
   readonly source: string;
   /** For a fleet: the machine of each offer. */
   readonly machines?: readonly string[] | undefined;
-  /** For a fleet whose table has the columns for them: the check of each offer. */
+  /** For each offer, the result of checking it against the fleet's template. Set only if the fleet's table has columns for that result. */
   readonly checks?: readonly WrittenCheck[] | undefined;
 }
 

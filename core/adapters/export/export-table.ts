@@ -85,7 +85,7 @@ export async function exportJoined(
   return writePlanned(await planJoined(purchases, target.format, options.signal), target, sources, options);
 }
 
-/** Refuses before the cells are read, which can take minutes. */
+/** Throws if the file exists, or if a spreadsheet cannot hold the rows. Call this before reading the cells, which can take minutes. */
 export function requirePossible({ path, format, replaces }: ExportFile, rows: number): void {
   if (!replaces && existsSync(path)) throw notWritten(path, { code: 'EEXIST' });
   if (format === 'xlsx') requireSheetRows(rows);

@@ -13,7 +13,10 @@ const GROUP_CELLS = 1 << 20;
 
 type Values = readonly (readonly unknown[])[];
 
-/** With `doubles`, whole numbers are doubles like all others. @throws AppError `EXPORT_NOT_POSSIBLE` */
+/**
+ * Yields the bytes of the Parquet file. With `doubles`, columns of whole numbers are stored as DOUBLE instead of INT64.
+ * @throws AppError `EXPORT_NOT_POSSIBLE`
+ */
 export function parquetOf(table: ExportedTable, { doubles = false } = {}): AsyncGenerator<Uint8Array> {
   return parquetOfValues(table, valuesOf(table, { doubles }), { doubles });
 }

@@ -1,4 +1,7 @@
-/** Exports pieces with the same columns as one file. Their decimal places may differ, as those of a feed's periods do. */
+/**
+ * Exports several blocks of rows ("pieces") with the same columns as one file, for example the hours of a feed. Numbers are stored as
+ * integers with a count of decimal places, which can differ from piece to piece. Each column is therefore rescaled to one common precision.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { completePlan, type PlannedColumn } from '../../dataset/table/export-plan.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
@@ -13,7 +16,7 @@ export interface Piece {
   readonly block: readonly Cells[];
 }
 
-/** What the pieces together hold in one column. */
+/** The precision and range of one column over all pieces. */
 interface Span {
   /** The column of the piece with the most decimal places. */
   finest: Column;
@@ -25,7 +28,10 @@ interface Span {
 
 const DECIMALS_MAX = decimalsOf.number[1];
 
-/** Reads the pieces three times. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE` */
+/**
+ * Writes the file. `pieces` is called three times, and must yield the same data each time.
+ * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`
+ */
 export async function exportPieces(
   pieces: () => AsyncIterable<Piece>,
   target: Omit<ExportTarget, 'asked'>,
@@ -69,7 +75,7 @@ function extended(span: Span | undefined, column: Column, cells: Cells): Span {
   };
 }
 
-/** A file's column has one number of decimal places, and its values must fit into 64 bits. */
+/** Chooses a column's decimal places: those of its most precise piece, or fewer if the values would not fit into 64 bits. */
 function plannedOf({ finest, rounded, magnitude }: Span): PlannedColumn {
   let { decimals } = finest;
   while (shifted(magnitude, decimals - DECIMALS_MAX) >= INTEGER_END) decimals--;

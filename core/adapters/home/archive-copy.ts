@@ -1,4 +1,7 @@
-/** Copies a home's archive for a backup. The copy is checked, because the backup of a damaged home could replace a good one. */
+/**
+ * Copies a home's archive, the SQLite file with a buyer's finished feed deliveries, for a backup.
+ * The copy is checked, because a backup of a damaged home could otherwise replace a good backup.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
@@ -10,11 +13,14 @@ const ROWS_AT_ONCE = 1000;
 
 export interface CopyOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The files that the backup also takes from the home's folder. The counts leave them out. */
+  /** The paths that also exist as ordinary files in the home. The backup counts them there, so the returned counts omit them. */
   readonly loose?: ReadonlySet<string>;
 }
 
-/** Others can read the archive meanwhile. @throws AppError `HOME_UNREADABLE`, `DISK_*` */
+/**
+ * Copies the archive, and counts its documents and received tables. Other processes can read the archive meanwhile.
+ * @throws AppError `HOME_UNREADABLE`, `DISK_*`
+ */
 export async function copyArchive(path: string, target: string, options: CopyOptions = {}): Promise<ArchivedCounts> {
   try {
     await withDatabase(path, (source) => copyInOneStep(source, target));
@@ -30,7 +36,10 @@ function withDatabase<Result>(path: string, work: (database: DatabaseSync) => Pr
   return work(database).finally(() => database.close());
 }
 
-/** As in the rest of a home, a damaged document prevents the backup, and one damaged table does not. */
+/**
+ * Checks the copy's structure and the checksums of its documents.
+ * As in the rest of a home, a damaged document prevents the backup, but one damaged table of readings does not.
+ */
 async function check(copy: DatabaseSync, archive: string, { signal, loose }: CopyOptions): Promise<ArchivedCounts> {
   for (const table of ['request', 'delivery'])
     if (copy.prepare(`PRAGMA integrity_check(${table})`).get()?.integrity_check !== 'ok')

@@ -1,4 +1,7 @@
-/** Creates and opens the SQLite file of a home's archive, and explains its failures (docs/spec/formats-files.md, "The archive"). */
+/**
+ * Creates and opens a home's archive, and converts its failures into errors for the user. The archive is one SQLite file that replaces the
+ * many small files of a buyer's finished deliveries, the bought periods of feeds (docs/spec/formats-files.md, "The archive").
+ */
 import { closeSync, openSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
@@ -7,13 +10,16 @@ import { say, verbatim } from '../../base/sentence.ts';
 import { replacing, writeFailure } from '../system/atomic-file.ts';
 
 const FORMAT = 1;
-/** A reader waits only for one commit. A writer could wait for a whole backup, so it gives up early. */
+/**
+ * How long to wait for the file's lock. A reader is blocked by one commit at most.
+ * A writer could be blocked for a whole backup, so it gives up early.
+ */
 export const BUSY_MS = { read: 30_000, write: 500 };
 const SQLITE_BUSY = 5;
 
 /**
- * `current` is 0 once a purchase's record or payment has changed. Until it is archived again, the row does not tell its state.
- * The last four columns of a request sum up its current deliveries.
+ * `current` becomes 0 when a purchase's record or payment changes. The row is then outdated until the purchase is archived again.
+ * The last four columns of `request` summarise its current deliveries.
  */
 const schema = `PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN;
 CREATE TABLE file (path TEXT PRIMARY KEY, checksum INT NOT NULL, bytes BLOB NOT NULL) STRICT;
@@ -40,7 +46,10 @@ export async function createDatabase(path: string): Promise<void> {
   }).catch((cause: unknown) => Promise.reject(archiveFailure(path, cause)));
 }
 
-/** The file has a rollback journal. Unlike a write-ahead log, that lets a full or read-only disk be read, and keeps no deleted data. */
+/**
+ * Opens the archive.
+ * It uses a rollback journal instead of a write-ahead log, so it can be read on a full or read-only disk, and keeps no deleted data.
+ */
 export function openDatabase(path: string): DatabaseSync {
   const database = new DatabaseSync(path);
   try {

@@ -1,7 +1,8 @@
 /**
- * Keeps the files of a buyer's finished deliveries in one SQLite file (docs/spec/formats-files.md, "The archive").
- * A file keeps its path and its encrypted bytes. The other columns hold only what the chain says about an offer.
- * Invariant: a file leaves the home's folder only after its commit here, and a file in the folder hides its copy here.
+ * The archive stores the many small files of a buyer's finished deliveries (the bought periods of feeds) in one SQLite file
+ * (docs/spec/formats-files.md, "The archive"). Each file keeps its path and stays encrypted.
+ * The other columns hold only what the chain already shows about an offer.
+ * Invariant: a file is deleted from the home's folder only after it is committed here. If it exists in both, the one in the folder counts.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -69,7 +70,10 @@ export class Archive {
     return exists;
   }
 
-  /** Says whether the home's identity names an archive. If so, a missing file is an error now and later. */
+  /**
+   * Sets whether this home must have an archive, as its identity document records.
+   * If so, a missing file is an error now and in later calls.
+   */
   setRequired(isRequired: boolean): void {
     if (isRequired && !existsSync(this.path)) throw archiveUnreadable(this.path, 'ENOENT');
     this.#isRequired = isRequired;
@@ -107,7 +111,7 @@ export class Archive {
     return row && { owner: row.owner, periods: JSON.parse(row.periods) };
   }
 
-  /** Returns the offer for a period that {@link periodsOf} has ever listed. */
+  /** Returns the offer that delivered a period. {@link periodsOf} must have listed that period at some time. */
   offerOf(requestId: Hex, period: number): string {
     // After a restore of the network, another offer can deliver the same period.
     const sql = `SELECT offerId FROM ${joined} WHERE requestId = ? AND period = ? ORDER BY current DESC`;
@@ -155,7 +159,7 @@ export class Archive {
     });
   }
 
-  /** Call it before the records of these purchases change. Returns whether any of them was archived. */
+  /** Marks archived purchases as outdated. Call this before their records change. Returns whether any of them was archived. */
   reopen(offerIds: readonly string[]): boolean {
     const archived = offerIds.filter((offerId) => this.has(offerId));
     if (archived.length === 0) return false;
@@ -198,7 +202,7 @@ export class Archive {
   #open(): DatabaseSync {
     if (this.#database !== undefined) return this.#database;
     this.#database = openDatabase(this.path);
-    // A worker does not learn when a home closes, and Windows cannot delete a home with an open file.
+    // Close the file again right away. A worker is not notified when a home closes, and Windows cannot delete a home that has an open file.
     setImmediate(() => this.close());
     return this.#database;
   }
@@ -233,7 +237,10 @@ export class Archive {
   }
 }
 
-/** The sums of a request spare counting its deliveries, unless the asked time cuts through them. */
+/**
+ * Builds the query that counts the matching deliveries of each request.
+ * It uses the request's stored totals, unless the time range covers only some of its deliveries.
+ */
 function countsByRequest(filter: DeliveryFilter): [sql: string, ...values: SQLInputValue[]] {
   const { where, values } = whereOf(filter);
   if (filter.offerIds !== undefined) return [`SELECT price, 1 AS count FROM ${joined} WHERE ${where}`, ...values];

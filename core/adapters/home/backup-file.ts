@@ -423,7 +423,7 @@ async function openBackup(path: string): Promise<FileHandle> {
   }
 }
 
-/** Reads `length` bytes from `position`, or fewer if the file ends first. `room` is an optional buffer to read into. */
+/** Reads `length` bytes from `position`, or fewer if the file ends first. `buffer` is an optional buffer to read into. */
 async function readAt(input: FileHandle, position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
   const bytes = room?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
   let filled = 0;

@@ -24,7 +24,10 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
  */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
-/** The backup of an app profile's delegate. It is a whole backup file inside the profile's backup, and has the same passphrase. */
+/**
+ * The backup of an app profile's delegate, which is a second home without the recovery phrase.
+ * It is a whole backup file inside the profile's backup, and has the same passphrase.
+ */
 export const delegateBackup = 'delegate.vouchsafe-backup';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
 /** Matches the home folders inside a network's folder. */

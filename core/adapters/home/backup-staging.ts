@@ -1,6 +1,7 @@
 /**
- * Holds a backup's files still while their home is in use (docs/spec/formats-files.md, "Backups").
- * Files are only ever replaced or deleted, so a hard link keeps their content without using space. Databases need a copy.
+ * Freezes the files for a backup in a temporary staging folder, so the home can stay in use meanwhile (docs/spec/formats-files.md,
+ * "Backups"). Ordinary files are only ever replaced or deleted, so a hard link preserves their content without using space.
+ * Databases change in place, and need a copy.
  */
 import { existsSync, linkSync, lstatSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { readdir, rm, rmdir } from 'node:fs/promises';
@@ -10,7 +11,7 @@ import { type HomeLock, isHeldByAnother, lockFile } from './home-lock.ts';
 
 const stagingName = '.vouchsafe-staging';
 const lockName = 'staging.lock';
-/** Copies leave this much of the home's disk to the running services. */
+/** Copies must keep this much of the home's disk free for the running services. */
 const spareBytes = 512 << 20;
 
 export class Staging {
@@ -18,7 +19,7 @@ export class Staging {
   hasLooseFiles = false;
   readonly #home: string;
   readonly #destination: string;
-  /** The staging folders by their parents. A lock tells a running backup's folder from one that a crash left. */
+  /** The staging folders, by parent folder. Each is locked while its backup runs, which distinguishes it from the leftovers of a crash. */
   readonly #folders = new Map<string, Promise<{ readonly path: string; readonly lock: HomeLock }>>();
   readonly #links = new Map<string, { readonly path: string; readonly ino: bigint }>();
   #count = 0;
@@ -33,7 +34,7 @@ export class Staging {
   async placeFor(bytes: number): Promise<string> {
     const { bavail, bsize } = statfsSync(this.#home);
     const atDestination = () => this.#placeIn(this.#destination);
-    // A node's validators first make a copy of their own.
+    // Require twice the size, because a node's validators first make a copy of their own.
     return bavail * bsize < 2 * bytes + spareBytes ? atDestination() : this.#placeIn(this.#home).catch(atDestination);
   }
 
@@ -82,11 +83,13 @@ async function lockedFolderIn(parent: string) {
   return { path, lock: lockFile(join(path, lockName)) };
 }
 
-/** Removes what ended or killed backups have staged in `parent`. Their links would keep deleted data on the disk. */
+/**
+ * Removes the staging folders of finished or killed backups in `parent`. Their hard links would otherwise keep deleted data on the disk.
+ */
 export function clearStaging(parent: string): Promise<void> {
   const folder = join(parent, stagingName);
   return ifWritable(async () => {
-    // A confined role could plant a symbolic link to another role's home.
+    // Do not follow a symbolic link. A sandboxed service could plant one to make us delete files in another service's home.
     if (!existsSync(folder) || !lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) return;
     for (const name of (await readdir(folder).catch(unlessMissing)) ?? [])
       if (!isInUse(join(folder, name))) await rm(join(folder, name), { recursive: true, force: true, maxRetries: 3 });

@@ -1,4 +1,7 @@
-/** Keeps the names and the decrypted content of a home's documents, while this process is the only one that writes to the home. */
+/**
+ * An in-memory cache of a home's documents, which are small, named, encrypted files. It holds their names and their decrypted content.
+ * The cache is valid only while this process is the only one that writes to the home.
+ */
 import { decisionsFor } from '../../sharing/document-kinds.ts';
 
 interface Known {
@@ -7,7 +10,9 @@ interface Known {
   readonly parsed: WeakMap<object, Promise<unknown>>;
 }
 
-/** The number of documents of numerous kinds that stay in memory. */
+/**
+ * Some kinds of documents are marked `isNumerous`, because a home can have very many of them. At most this many of those stay in memory.
+ */
 export const NUMEROUS_MAX = 20_000;
 
 export class DocumentMemory {
@@ -15,7 +20,7 @@ export class DocumentMemory {
   readonly #known = new Map<string, Known>();
   readonly #lists = new Map<string, string[]>();
   readonly #emptyList: string[] = [];
-  /** The known names of numerous kinds, the least recently read first. */
+  /** The names of the cached `isNumerous` documents, the least recently read first. */
   readonly #numerous = new Set<string>();
   #names: string[] | undefined;
 
@@ -24,9 +29,12 @@ export class DocumentMemory {
     this.#readNames = readNames;
   }
 
-  /** Calls `open` once for each version of a document, and `parse` once for each schema. A failure is not kept. */
+  /**
+   * Returns a parsed document. Calls `open` once for each version of the document, and `parse` once for each schema.
+   * A failure is not cached.
+   */
   read<Value>(name: string, schema: object, open: () => Promise<unknown>, parse: (content: unknown) => Value): Promise<Value> {
-    // A missing document leaves no entry. A feed asks for some with each period, and they would add up.
+    // Do not cache missing documents. A feed looks up new names for each period, so such entries would accumulate.
     if (this.#names !== undefined && this.#names[placeOf(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
     const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
     this.#known.set(name, known);
@@ -45,7 +53,7 @@ export class DocumentMemory {
     this.#names ??= this.#readNames();
     // The tilde sorts after every character of a name.
     const list = this.#lists.get(prefix) ?? this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
-    // Each offer asks for prefixes of its own, whose empty lists would add up.
+    // Do not cache empty lists. Each offer uses prefixes of its own, so they would accumulate.
     if (list.length === 0) return this.#emptyList;
     this.#lists.set(prefix, list);
     return list;

@@ -1,4 +1,7 @@
-/** Implements the {@link Documents} port with the sealed documents of a home. It writes only declared kinds, and leaves others alone. */
+/**
+ * Implements the {@link Documents} interface with the encrypted files of a home. A document is saved only if its name belongs to a declared
+ * kind and its value matches its schema, so it can always be read back. Documents of unknown kinds are not touched.
+ */
 
 import type { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';

@@ -1,4 +1,7 @@
-/** The local socket at which `vouchsafe run` answers the commands of its home. On Windows, it is a named pipe. */
+/**
+ * While `vouchsafe run` runs, it holds its home's lock, so other commands cannot open that home. They send their requests to it over a
+ * local socket instead. This file listens on that socket and connects to it. On Windows, the socket is a named pipe.
+ */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -64,7 +67,7 @@ export async function connectToHome(home: string): Promise<Socket | null> {
   }
 }
 
-/** The reader of a socket sees an error as the end of the connection. Without a listener, the error would end the process. */
+/** Turns a socket error into the end of the connection. Without a listener, the error would crash the process. */
 function quiet(socket: Socket): Socket {
   return socket.on('error', () => socket.destroy());
 }

@@ -1,5 +1,6 @@
 /**
- * Stores the home of a person or a service, with one sealed file per document. A random home key seals the documents.
+ * Stores the documents in the home folder of a person or a service.
+ * A document is a named value in its own "sealed" (encrypted and authenticated) file. A random home key seals the documents.
  * The passphrase or keychain encrypts only the home key, so saving a document does not run the slow passphrase hash Argon2id.
  * Invariants: documents are replaced atomically. Only one process at a time uses a home (home-lock.ts).
  * The folder has mode 0700, and its files have mode 0600.
@@ -42,7 +43,7 @@ import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
 import { notifyNewHome } from './new-homes.ts';
 
 const homeKeyName = 'home-key';
-/** The home key under a new passphrase, while that is being changed. No document can have this name. */
+/** During a change of passphrase, this file holds the home key under the new passphrase. No document can have this name. */
 const nextKeyName = 'home-key.next';
 const suffix = '.sealed';
 /** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
@@ -249,7 +250,7 @@ export class HomeStore {
     });
   }
 
-  /** Lets `move` take the files of these documents into the archive, between two writes. */
+  /** Runs `move`, which moves these documents into the home's archive, while no write is in progress. Then updates the cache. */
   moveOut(names: readonly string[], move: () => void): Promise<void> {
     return this.#mutex(async () => {
       assert(!this.#closed, 'the home must be open');
@@ -351,16 +352,17 @@ export async function shareHomeKey(source: string, folder: string): Promise<void
 }
 
 /**
- * Seals the keys of these homes with `next`. The caller must hold their locks, and `current` must open them all.
- * Invariant: at every moment, one of the two opens all homes. No old key file is replaced until every home has its new one.
+ * Changes the passphrase or key of these homes from `current` to `next`.
+ * The caller must hold their locks, and `current` must open them all.
+ * Invariant: at every moment, either `current` or `next` opens all homes. No old key file is replaced until every home has its new one.
  */
 export async function resealHomeKeys(folders: readonly string[], current: DocumentLock, next: DocumentLock): Promise<void> {
   const homes: { readonly folder: string; readonly key: Hex; readonly name: string }[] = [];
   for (const folder of folders) homes.push({ folder, ...(await openHomeKey(folder, systemSealing, current)) });
   const finish = (folder: string) => writing(folder, () => renameDurably(pathOf(folder, nextKeyName), pathOf(folder, homeKeyName)));
-  // After an interrupted change, `current` may depend on the files that this change overwrites.
+  // First finish an interrupted change, because `current` may open only the temporary key files that we are about to overwrite.
   for (const { folder, name } of homes) if (name === nextKeyName) await finish(folder);
-  // Homes that share a key also share its sealed form, which then opens once for all.
+  // Homes that share a key get the same sealed file, so it needs to be decrypted only once for all of them.
   for (const [key, sharing] of Map.groupBy(homes, (home) => home.key)) {
     const sealed = await sealDocument(systemSealing, homeKeyName, next, { version: 1, key });
     for (const { folder } of sharing) await writeFileAtomically(pathOf(folder, nextKeyName), sealed);
@@ -484,7 +486,10 @@ async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLo
   return fromHex((await openHomeKey(folder, ports, lock)).key);
 }
 
-/** Also returns the name of the file that `lock` has opened. */
+/**
+ * Decrypts the home key. If the passphrase is wrong, tries the key file of an interrupted change too.
+ * Also returns the name of the file that `lock` has opened.
+ */
 async function openHomeKey(
   folder: string,
   ports: SealingPorts,

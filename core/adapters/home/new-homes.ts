@@ -1,4 +1,7 @@
-/** Reports that this process creates or restores a home. It is apart from home-store.ts, so a command can listen without loading that file. */
+/**
+ * Notifies a listener when this process creates or restores a home.
+ * This is separate from home-store.ts, so a command can register its listener without loading that module.
+ */
 
 let listener: () => void = () => undefined;
 

@@ -27,7 +27,9 @@ export interface Channel {
   close(): void;
 }
 
-/** Runs the handshake. Returns `silent` if the other side leaves or stalls, and `stranger` if its proof is wrong. */
+/**
+ * Runs the handshake. Returns `silent` if the other side disconnects or stalls, and `stranger` if it cannot prove that it knows the key.
+ */
 export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | 'silent' | 'stranger'> {
   const read = readerOf(socket);
   const timer = setResponseTimeout(() => socket.destroy(), HANDSHAKE_MS);

@@ -1,4 +1,7 @@
-/** Names the files of spare-key.ts. The app's main process looks for them without loading any cryptography. */
+/**
+ * The file names of spare keys, which let a user open a home after forgetting its passphrase.
+ * They are separate from spare-key.ts, because the app's main process looks for these files without loading any cryptography.
+ */
 
 /** What opens a spare key: the recovery phrase, or a backup with its passphrase. */
 export type SpareKind = 'phrase' | 'backup';

@@ -46,7 +46,7 @@ export async function saveSpareKeys(home: string, key: Uint8Array): Promise<void
 export async function openSpareKey(homes: readonly string[], secret: SpareSecret): Promise<Uint8Array | null> {
   for (const home of homes) {
     const key = await readCopy(home, secret);
-    // A copy from another installation holds another key. That key must never replace the right one.
+    // Check that the key really opens the home. A copy from another installation holds another key, which must never replace the right one.
     const store = key === null ? null : await HomeStore.openToRead(home, { key }).catch(unopened);
     if (store === null) continue;
     await store.close();
@@ -62,7 +62,7 @@ async function readCopy(home: string, secret: SpareSecret): Promise<Uint8Array |
   return copy.success ? fromHex(copy.data.key) : null;
 }
 
-/** A wrong secret and a damaged file both mean that this home cannot help. Another home may. */
+/** Turns a wrong secret or a damaged file into null, so the caller can try the next home. */
 function unopened(error: unknown): null {
   if (isAppError(error)) return null;
   throw error;

@@ -1,4 +1,7 @@
-/** Lists the files in ZIP and gzip archives. Each is unpacked as a stream whenever it is read, so nothing reaches the disk. */
+/**
+ * Lists the data files in a ZIP or gzip archive that a user imports.
+ * A file is unpacked as a stream each time that it is read, so nothing is written to disk.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
@@ -16,10 +19,13 @@ import { isZipBomb, Zip } from './zip.ts';
 
 const UTF8_NAME = 0x800;
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
-/** The parts by which a workbook or another document differs from a plain archive. */
+/** Workbooks and other office documents are ZIP files too. These entries distinguish them from a plain archive. */
 const DOCUMENT_PART = /^\/?(\[content_types\]\.xml|_rels\/\.rels|xl\/workbook\.\w+|meta-inf\/manifest\.xml|index\/document\.iwa)$/i;
 
-/** Returns the data files in an archive, or the file itself if it is none. Refuses more than `most`. @throws AppError `DATASET_*` */
+/**
+ * Returns the data files in an archive, or the file itself if it is not an archive. Refuses more than `filesMax` files.
+ * @throws AppError `DATASET_*`
+ */
 export async function unpacked(file: InputFile, most = ENTRIES_MAX): Promise<Listing> {
   const head = await headOf(file);
   const itself = { files: [file], skipped: [] };
@@ -27,7 +33,7 @@ export async function unpacked(file: InputFile, most = ENTRIES_MAX): Promise<Lis
   if (!head.startsWith('PK\x03\x04') || isNamedAsMeasurement(file.name)) return itself;
   const archive = await reopenedBytes(file);
   const directory = await directoryOf(archive).catch((error: unknown) => {
-    // Under another name, the file is more likely a damaged workbook, which its reader reports.
+    // If the name does not end in .zip, the file is more likely a damaged workbook, and the workbook reader reports that.
     if (endingOf(file.name) === 'zip') throw decodingFailure(say`ZIP`, error);
     return null;
   });
@@ -60,7 +66,10 @@ async function directoryOf(bytes: RandomBytes): Promise<{ readonly zip: Zip; rea
   return { zip, entries };
 }
 
-/** The folder around all files would otherwise become part of each sensor's name. One with digits may hold the date. */
+/**
+ * Strips a top folder that contains all files, because it would become part of each sensor's name.
+ * A folder name with digits is kept, because it may hold the date.
+ */
 function withoutTopFolder(entries: readonly NamedEntry[]): readonly NamedEntry[] {
   const top = /^[^/\d]+\//.exec(entries[0]?.name ?? '')?.[0] ?? '';
   return entries.every(({ name }) => name.startsWith(top))

@@ -30,9 +30,15 @@ const codePages: readonly (readonly [Encoding, string, number])[] = [
 ];
 const CELLS_MAX = 300;
 const EXAMPLE_LENGTH = 40;
-/** A guess needs no question if it rests on this many bytes beyond ASCII, and if its score is this many times the next best. */
+/**
+ * The user need not confirm a guess that is based on at least `bytes` non-ASCII bytes, and whose score is more than `lead` times the next
+ * best.
+ */
 const SURE = { bytes: 100, lead: 2 };
-/** Signs in units and letters in Latin words that settle Windows-1252. Other code pages have the same letters there, or make no word. */
+/**
+ * Common Western characters, such as in °C, µm or German words.
+ * If a text has no others, Windows-1252 is safe: other code pages either have the same letters for these bytes, or would make no word.
+ */
 const western =
   /[°º](?=[CFK]|[^\x80-\uffff]|$)|µ(?=[A-Za-z])|(?<=[ms])[²³]|(?<![^\s\d([])[€£]|(?<=[A-Za-z])[äöüßéÄÖÜÉ]{1,2}|[äöüéÄÖÜÉ](?=[A-Za-z])/g;
 /** Control codes, private characters and the replacement character show that the encoding is wrong. */
@@ -51,7 +57,10 @@ export function encodingName(encoding: Encoding): string {
         .replace('SHIFT_', 'Shift-');
 }
 
-/** Guesses the encoding from whole lines of a file. Unless the guess is sure, a question shows the text in each possible encoding. */
+/**
+ * Guesses the encoding from whole lines of a file.
+ * If the guess is uncertain, also returns a question for the user, which shows the text in each possible encoding.
+ */
 export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding: Encoding; readonly questions: readonly Question[] }> {
   const bytes = foreignCells(lines);
   const decoded = (encoding: Encoding) => new TextDecoder(encoding).decode(bytes);
@@ -98,7 +107,8 @@ async function rankedTexts(bytes: Uint8Array): Promise<{ readonly encoding: Enco
   const { chardet } = await import('jschardet');
   const includeEncodings = codePages.map(([, name]) => name);
   const found = chardet.detectAll(bytes, { includeEncodings, ignoreThreshold: true, compatNames: false });
-  // In a Latin text, the other bytes stand singly among small ASCII letters. An East Asian encoding would pair them with those letters.
+  // In a Latin text, non-ASCII bytes appear isolated among lower-case ASCII letters.
+  // An East Asian encoding would wrongly pair them with those letters.
   const rest = new TextDecoder('windows-1252').decode(bytes).replaceAll(western, '');
   const isLatin = foreignCount(rest.replaceAll(/(?<=[a-z])\P{ASCII}{1,2}(?!\P{ASCII})|(?<!\P{ASCII})\P{ASCII}(?=[a-z]{2})/gu, '')) === 0;
   return codePages

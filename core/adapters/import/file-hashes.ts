@@ -1,4 +1,7 @@
-/** Hashes imported files. The hash of a beginning shows whether a file is an earlier file that has grown. */
+/**
+ * Hashes the files of an import, so they can be recognised later.
+ * It can also hash just the first bytes of a file, which shows whether the file is an earlier one with rows appended.
+ */
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -36,8 +39,8 @@ export async function hashesOfFile(path: string, lengths: readonly number[], sig
 type Described = NonNullable<Lineage['file']>;
 
 /**
- * Identifies the files of an import. `file` describes the original, which is hashed here unless it was stored.
- * The archive of several files differs with each import, so `files` also has the hash of each of them.
+ * Returns the hashes that identify an import. `file` describes the "original": the single input file, or a ZIP archive of several.
+ * It is hashed here unless its hash is given. Such an archive differs with each import, so `files` also has the hash of each input.
  */
 export async function hashedFiles(
   inputs: readonly InputFile[],

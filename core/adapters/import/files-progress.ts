@@ -1,6 +1,6 @@
 /** Adds up the progress of reading several files. */
 
-/** The steps of one file. Whole numbers keep the running sum exact. */
+/** Each file's progress is counted in this many steps. Whole numbers keep the running sum exact. */
 const STEPS = 1000;
 
 export class FilesProgress {
@@ -14,7 +14,7 @@ export class FilesProgress {
     this.#onProgress = onProgress;
   }
 
-  /** The files are read more than once. When one of them begins again, the progress of all begins again. */
+  /** Records one file's progress. An import reads the files in several passes, so the total is reset when any file starts again. */
   report(file: number, done: number, total: number): void {
     const steps = done >= total ? STEPS : Math.floor((STEPS * done) / total);
     const before = this.#steps.get(file) ?? 0;

@@ -1,4 +1,7 @@
-/** Lists the files of a folder that may hold readings. A folder source and a watched folder see the same files. */
+/**
+ * Lists the files in a folder that may hold readings.
+ * Both ways of importing from a folder (a folder source and a watched folder) use this list, so they see the same files.
+ */
 
 import type { Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -17,8 +20,8 @@ export interface ListedFile {
 export const isReadable = (name: string) => isNamedAsData(name) || isNamedAsArchive(name);
 
 /**
- * Returns the sorted names of the readable files, and of the measurement files that have no export of the same name.
- * A measurement file is never read, but its refusal tells the owner how to export it.
+ * Returns the sorted names of the readable files. It also includes files in a measurement program's own format, unless a readable export
+ * has the same name. We cannot read those, but the resulting error tells the owner how to export them.
  */
 export async function dataNamesIn(folder: string): Promise<string[]> {
   const visible = (await readdir(folder)).filter((name) => !HIDDEN.test(name)).sort();

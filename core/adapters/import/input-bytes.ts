@@ -1,4 +1,6 @@
-/** Reads the bytes of an input, which is a file on the disk or a file in an archive. */
+/**
+ * Reads the bytes of a file that is being imported, either as a stream or by position. The file may be on the disk or inside an archive.
+ */
 
 import { tooMuchPacked } from '../../dataset/import/refusals.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
@@ -28,7 +30,7 @@ export async function* storedPieces(place: InputPlace, size?: number): AsyncGene
   else if (place.content.length > 0) yield place.content;
 }
 
-/** Adds the `content` of a small file. Opening such a file costs more than all other work on it. */
+/** Reads a small file into `content` once, because opening it again and again would cost more than all other work on it. */
 export async function withContent<Place extends InputPlace>(place: Place): Promise<Place> {
   const file = await KeyedFile.open(place);
   try {

@@ -26,7 +26,7 @@ export type Inputs = string | InputFile | readonly (string | InputFile)[];
 export const FILES_MAX = 10_000;
 /** The limit for all files in a folder, an archive or a workbook, whether they hold data or not. */
 export const ENTRIES_MAX = 100_000;
-/** Such files describe the data beside them. */
+/** Files that describe the data, such as a README. They are not imported. */
 const DESCRIPTION = /(^|\/)((readme|liesmich|licen[cs]e)[^/]*|datapackage\.json)$|\.about\.txt$/i;
 const HIDDEN = /(^|\/)(\.[^.]|~\$|thumbs\.db$|desktop\.ini$)/i;
 
@@ -73,13 +73,13 @@ export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined
   return { ...listed, files };
 }
 
-/** The folder tells `press1/log.csv` from `press2/log.csv`. */
+/** Returns a file's name. `withFolder` adds its folder, which distinguishes `press1/log.csv` from `press2/log.csv`. */
 function nameOf(path: string, withFolder: boolean): string {
   const full = resolve(path);
   return [withFolder ? basename(dirname(full)) : '', basename(full)].filter((part) => part !== '').join('/');
 }
 
-/** Links to folders are not followed, because they can form a circle. */
+/** Lists all files below a folder. Links to folders are not followed, because they can form a cycle. */
 async function filesBelow(folder: string, prefix: string, files: InputFile[] = []): Promise<readonly InputFile[]> {
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
@@ -102,7 +102,8 @@ export function dataAmong<File extends { readonly name: string }>(
   const visible = all.filter(({ name }) => !HIDDEN.test(name));
   if (visible.filter(isData).length > most) throw tooManyFiles(most);
   visible.sort((left, right) => naturalOrder.compare(left.name, right.name));
-  // Without other data, the refusal of a measurement file says how to export it.
+  // If there is no readable data, keep the files in a measurement program's own format.
+  // Reading them fails with an error that says how to export them.
   const files = visible.some(isData) ? visible.filter(isData) : visible.filter(({ name }) => isNamedAsMeasurement(name));
   if (files.length === 0) throw noDataFiles(container);
   return { files, skipped: visible.filter((file) => !isData(file)).map(({ name }) => name) };

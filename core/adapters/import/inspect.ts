@@ -1,4 +1,7 @@
-/** Detects the format of input files and inspects the table in them. */
+/**
+ * The first step of an import: detects the format of the input files (CSV, JSON, Excel or Parquet, possibly in archives), and inspects the
+ * table in them. The result, a `Reading`, says how to import the columns, and lists open questions for the user.
+ */
 
 import { isAppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -23,7 +26,7 @@ import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
 
 interface InspectOptions extends TransferOptions {
-  /** Set if all columns are to be recorded. A header that cannot fit is then refused before its rows are read. */
+  /** Set if all columns are to be imported. A header that exceeds a dataset's limits is then refused before the rows are read. */
   readonly recordsAll?: boolean;
   /** The result of `loadInputs` for the inputs, if the caller has it already. */
   readonly listed?: Listing;
@@ -79,7 +82,7 @@ async function withSources<Result>(
   work: (files: readonly [NamedSource, ...NamedSource[]], notes: readonly Sentence[], packedBeside: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
   const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
-  // The owner knows the name of a single file that was given directly.
+  // Errors name the file in which they occur, unless the user has passed exactly this one file.
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
   const within: typeof named = isAlone ? (_, run) => run() : named;
   const sources: NamedSource[] = [];
@@ -125,7 +128,7 @@ async function filesOf(listed: Listing): Promise<Listing & { readonly packedBesi
       throw unreadable(file.path, error);
     });
     if (files.length + inner.files.length > FILES_MAX) throw tooManyFiles(FILES_MAX);
-    // Among several archives, only the archive's name may tell the day or the machine.
+    // With several archives, prefix each file with its archive's name, which may be the only hint of the day or the machine.
     const prefix = listed.files.length > 1 ? `${file.name.replace(/\.zip$/i, '')}/` : '';
     files.push(...inner.files.map((member) => (member.name === file.name ? member : { ...member, name: prefix + member.name })));
     packedBeside.push(inner.skipped);
@@ -139,7 +142,7 @@ async function membersOf(file: InputFile): Promise<Listing> {
   return isPacked ? (await import('./archives.ts')).unpacked(file, FILES_MAX) : { files: [file], skipped: [] };
 }
 
-/** Returns null for an empty file, unless it `isAlone`. */
+/** Opens a file's rows. An empty file returns null, but is an error if it is the only input (`isAlone`). */
 async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptions, isAlone: boolean): Promise<RowSource | null> {
   try {
     const whole = await openRows(file, importOptions);

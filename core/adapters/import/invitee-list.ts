@@ -11,10 +11,10 @@ import { codePageOf } from './code-pages.ts';
 
 const INVITEES_MAX = 1000;
 const nameTitle = /^(?:names?|compan(?:y|ies)|customers?|(?:company|customer) name|firm(?:a|en|enname)|kunden?|kundenname|unternehmen)$/i;
-/** Beside a column for the company, "name" means a person. */
+/** If the list also has a column for the company, a column "name" means a person. */
 const personTitle = /^names?$/i;
 const coinsTitle = /^(?:(?:starting )?coins|münzen|startguthaben)$/i;
-/** This delimiter never occurs in text, so a name may contain commas. */
+/** A delimiter that never occurs in text. With it, each line is one name, even if it contains commas. */
 const WHOLE_LINES = '\0';
 
 export interface Invitee {
@@ -58,7 +58,7 @@ async function textIn(path: string): Promise<string> {
   // UTF-16 has zero bytes. Excel saves a plain CSV file in the system's code page.
   const text = bytes.includes(0) || isUtf8(bytes) ? decodeText(bytes) : new TextDecoder((await codePageOf(bytes)).encoding).decode(bytes);
   if (text.includes('\0')) throw invalid(say`The file ${path} is not text; save the list as CSV.`);
-  // Excel reads the delimiter from such a line.
+  // Remove a first line such as `sep=;`, which only tells Excel the delimiter.
   return text.replace(/^"?sep=."?(?=[\r\n])/i, '');
 }
 
@@ -77,7 +77,7 @@ function tableOf(text: string, path: string): { rows: Row[]; nameAt: number; coi
   return { rows, nameAt: columns.indexOf(titles[nameAt] as string), coinsAt: columns.findIndex((title) => coinsTitle.test(title)) };
 }
 
-/** Without titles, nothing says which column holds the names. */
+/** Reads a list without a header, with one name on each line. Refuses several columns, because we cannot know which one holds the names. */
 function plainRows(text: string, path: string): Row[] {
   const rows = rowsIn(text, WHOLE_LINES);
   const split = rowsIn(text, ',');

@@ -1,4 +1,8 @@
-/** Compares how a file writes dates and numbers with how the earlier files of its kind wrote them (docs/spec/sources.md). */
+/**
+ * Protects automatic imports against misread dates and numbers. A file's "notation" is its order of day and month, and its decimal mark.
+ * If a new file would be read with another notation than the earlier files of its kind, the import stops until the owner decides
+ * (docs/spec/sources.md).
+ */
 
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -36,10 +40,7 @@ export function firstOf(notations: readonly (Notation | undefined)[]): Notation 
   return { order: notations.find((each) => each?.order)?.order, decimals: notations.find((each) => each?.decimals)?.decimals };
 }
 
-/**
- * Lets a file pass if it is read like the earlier ones, or if the owner has chosen how to read it.
- * @throws AppError `IMPORT_NEEDS_OWNER`
- */
+/** Throws unless the file is read like the earlier ones, or the owner has chosen how to read it. @throws AppError `IMPORT_NEEDS_OWNER` */
 export async function requireNotation(recipe: Recipe, earlier: Notation, answers: ImportOptions, isPartlyStored = false) {
   const { dateOrder, decimalMark } = answers;
   const chooseOrder = isPartlyStored ? say`If the stored rows of this file have wrong dates, reset its series first. ${byHand}` : byHand;
@@ -66,7 +67,10 @@ function undecided(what: Sentence, remedy: Sentence): AppError {
   return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });
 }
 
-/** Returns a date such as `04/03/2026`. A date such as `2026-03-04` has only one order. */
+/**
+ * Returns a sample date whose meaning depends on the order of day and month, such as `04/03/2026`.
+ * Returns undefined for dates such as `2026-03-04`.
+ */
 function orderedDate({ time, layout }: Plan): string | undefined {
   const column = time?.parts.find(({ part }) => part === 'date')?.column;
   if (time === null || column === undefined) return undefined;
@@ -90,7 +94,10 @@ function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation): number[] 
   return [...numbers].filter((column) => markOf(plan, column) !== earlier(column));
 }
 
-/** Finds a cell such as `3,125` in a column whose mark has changed. A cell such as `3,5` has only one value. */
+/**
+ * Finds an ambiguous number, such as `3,125`, in a column whose decimal mark has changed.
+ * A number such as `3,5` can be read in only one way.
+ */
 async function doubtfulNumber(recipe: Recipe, earlier: Notation): Promise<string | undefined> {
   const columns = columnsWithOtherMark(recipe, earlier);
   if (columns.length === 0) return undefined;

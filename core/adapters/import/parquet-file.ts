@@ -68,7 +68,7 @@ async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly
   }
 }
 
-/** Passes the first `most` rows to `sink`. */
+/** Passes the first `rowsMax` rows to `sink`. */
 async function readRows(
   file: InputBytes,
   groups: readonly RowGroup[],

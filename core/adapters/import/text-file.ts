@@ -78,15 +78,15 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
 
 /** Yields the whole decoded text in chunks. */
 export function textOf(text: TextFile): AsyncGenerator<string> {
-  // An invalid character may be an error, which only the strict decoder reports.
+  // Read the file again if the sample has an invalid character, because only the strict decoder reports that as an error.
   return text.isWhole && !text.beginning.includes('\ufffd') ? keptText(text) : streamedText(text);
 }
 
-/** The sample of a small file is its whole text and a line break, so no pass opens the file again. */
+/** Yields a small file's text from its sample, so the file need not be opened again. The sample is the whole text plus one line break. */
 async function* keptText({ file, beginning }: TextFile): AsyncGenerator<string> {
   const length = beginning.length - 1;
   for (let at = 0; at < length; at += CHUNK_BYTES) {
-    // A cancellation arrives only through the event loop.
+    // Yield to the event loop, so a cancellation can arrive.
     await setImmediate();
     const end = Math.min(length, at + CHUNK_BYTES);
     file.onRead(end, length);
@@ -104,7 +104,8 @@ async function* streamedText({ file, size, encoding, isGuessed }: TextFile): Asy
     }
   };
   let done = 0;
-  // After a chunk of ASCII, the decoder holds no part of a character and has seen the beginning. More ASCII then needs no decoder.
+  // Skip the decoder for an ASCII chunk that follows another one.
+  // The decoder has then seen the start of the file, and holds no partial character.
   let wasAscii = false;
   for await (const piece of file.unpack?.() ?? KeyedFile.transientPieces(file))
     for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
@@ -175,7 +176,7 @@ interface Ends {
   readonly size: number;
 }
 
-/** The size and the end of a packed file are known only after it was unpacked once. */
+/** Reads a whole stream to get its beginning, end and size. A compressed file offers no other way to find its end. */
 async function streamEnds(pieces: AsyncIterable<Uint8Array>, { onRead }: SourceFile): Promise<Ends> {
   const first: Uint8Array[] = [];
   const last: Uint8Array[] = [];

@@ -1,6 +1,7 @@
 /**
- * Workbooks, Parquet and JSON store numbers apart from texts, and such a number is never ambiguous.
- * So we detect the decimal mark from the texts alone, and then write the numbers with that same mark.
+ * The importer parses all cells as text, with one decimal mark.
+ * Workbooks, Parquet and JSON also have typed numbers, which are never ambiguous.
+ * For these formats, we detect the decimal mark from the text cells alone, and then format the typed numbers with that same mark.
  */
 import type { DecimalMark } from '../../dataset/decimal.ts';
 import { decimalMarkOf } from '../../dataset/import/columns/decimal-marks.ts';

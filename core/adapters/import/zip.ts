@@ -10,7 +10,10 @@ import { ENTRIES_MAX } from './input-file.ts';
 const RATIO_MAX = 300;
 const RATIO_FREE_BYTES = 20_000_000;
 const PIECE_BYTES = 1 << 18;
-/** Short reads are served from a buffer of this size. A file that fits in it is unpacked without streams, which cost more than it does. */
+/**
+ * Short reads are served from a buffer of this size.
+ * An entry that fits into it is unpacked in one step, because setting up streams would cost more than the unpacking.
+ */
 const BUFFER_BYTES = 1 << 16;
 
 export function isZipBomb(unpackedBytes: number, packedBytes: number): boolean {

@@ -1,4 +1,9 @@
-/** Checks readings and encodes them as one frame of a journal, and decodes such a frame (docs/spec/sources.md). */
+/**
+ * A journal stores the readings that arrive from a machine or folder (docs/spec/sources.md).
+ * A `Batch` checks incoming readings, and encodes them as one frame, the unit in which a journal is written. `Frame` decodes it again.
+ * A series is the readings of one sensor. A rejected reading is "set aside": it is counted and reported, but not stored.
+ * A "held" value says that a series kept one value over a span of time.
+ */
 
 import { assert } from '../../base/assert.ts';
 import {
@@ -20,18 +25,23 @@ export const NAME_LENGTH_MAX = 300;
 export const TEXT_LENGTH_MAX = 10_000;
 const EXAMPLE_LENGTH_MAX = 200;
 const AHEAD_MS_MAX = 5 * 60_000;
-/** A machine whose clock is not set counts from 1970. So does a time in seconds that is read as nanoseconds. */
+/** Earlier times are rejected. They come from a machine whose clock is not set, or from seconds that were read as nanoseconds. */
 const EARLIEST_MS = Date.UTC(1971, 0);
 
-/** A record has the series' place (2 bytes), milliseconds (8), nanoseconds with the type in their top byte (4), and the value. */
+/**
+ * A record has the series' index in the frame (2 bytes), milliseconds (8), nanoseconds with the type in their top byte (4), and the value.
+ */
 const VALUE_AT = 14;
 const DOUBLE = 0;
 const TEXT = 1;
 const DECIMAL = 2;
-/** Flags in the type's byte. After the value of such a record, 8 bytes give the end of its time in nanoseconds. */
+/**
+ * Flags in the type byte, for a held value and for its withdrawal.
+ * Such a record has 8 more bytes after the value, with the end of its time span in nanoseconds.
+ */
 const HELD = 4;
 const WITHDRAWN = 8;
-/** The series has had a reading with this time shortly before. */
+/** Flags a reading whose series has recently had another reading with the same time. */
 const REPEATED = 16;
 const TYPE_MASK = 3;
 
@@ -86,9 +96,12 @@ export class Batch implements HoldSink {
     this.#note(reason, about.series, true, () => about.example);
   }
 
-  /** Asks about a file, whose readings wait or are stored. They are not lost, so they do not count as set aside. */
+  /**
+   * Records a question for the owner about a file.
+   * The file's readings are either stored or wait for the answer, so they do not count as set aside.
+   */
   askAboutFile(reason: SetAside, about: About, isStored: boolean, count: number, affects: string[]): void {
-    // The same readings wait at each look.
+    // Each scan of the folder reports the same waiting readings again, so count only the new ones.
     const counted = isStored ? 0 : (this.#earlier.get(reason, about.series)?.count ?? 0);
     this.#note(reason, about.series, isStored, () => about.example, Math.max(0, count - counted), affects);
   }
@@ -139,7 +152,7 @@ export class Batch implements HoldSink {
       this.#noteReading(known, false, given, ms, value);
       return false;
     }
-    // Files and the write API overwrite, so their values are not compared.
+    // Only a machine's values can conflict. From files and the write API, a later value for the same time overwrites the earlier one.
     const seen = known.times.note(ms, ns, this.#register.isMachine ? digestOf(value) : 0);
     const isConflict = seen === 'conflict' && this.#register.isMachine;
     if (isConflict) {
@@ -268,7 +281,7 @@ export class Frame {
   readonly #view: DataView;
   readonly #first: number;
 
-  /** The writer has the head already, and saves parsing it. */
+  /** The writer passes `head`, which it already has, to avoid parsing it again. */
   constructor(bytes: Buffer, head?: FrameHead) {
     this.#bytes = bytes;
     this.#view = viewOf(bytes);
@@ -320,7 +333,10 @@ export function millisecondsOf({ fromNs, toNs }: Held): [number, number] {
   return [Number(fromNs / NS_PER_MS), Number((toNs - 1n) / NS_PER_MS)];
 }
 
-/** Each frame repeats its series. With thousands of them, writing their JSON again would cost more than the readings. */
+/**
+ * Caches the JSON of each series.
+ * Every frame lists its series, and serialising thousands of them each time would cost more than the readings.
+ */
 const jsonOfSeries = new WeakMap<StoredSeries, string>();
 
 function jsonOf(series: StoredSeries): string {

@@ -1,4 +1,8 @@
-/** Reads a journal while another process writes to it. It remembers which hours each segment has, and opens only those that it needs. */
+/**
+ * Reads a journal, the store of the readings from one machine or folder, while another process appends to it (docs/spec/sources.md). A
+ * journal consists of segment files, and a cursor is a position in them. The reader remembers which hours each segment has, and opens only
+ * those that it needs. When a series (one sensor's readings) is reset, it begins a new "epoch", and its older readings are ignored.
+ */
 
 import { open, readdir, readFile } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
@@ -42,7 +46,7 @@ interface Segment {
   readonly end: number;
   readonly hours: ReadonlySet<number> | null;
   readonly extent: ReturnType<Summary['extent']>;
-  /** Set until the segment is finished. */
+  /** The summary so far. Set only while the segment is unfinished. */
   readonly growing?: Summary;
 }
 
@@ -53,13 +57,13 @@ export interface JournalContents {
   readonly setAside: SetAsideCounts;
   readonly problems: readonly Problem[];
   readonly gaps: readonly CountedGap[];
-  /** The series that an earlier version began. */
+  /** The series that an earlier release of Vouchsafe began. */
   readonly legacy: ReadonlySet<string>;
   readonly origins: ReadonlyMap<string, string>;
   readonly paces: ReadonlyMap<string, Pace | undefined>;
 }
 
-/** A time in which one segment has readings. `bytes` and the `readings` of its fastest series are estimates. */
+/** A time range in which one segment has readings. `bytes`, and the number of `readings` of its fastest series, are estimates. */
 export interface JournalSpan {
   readonly from: number;
   readonly to: number;
@@ -74,7 +78,7 @@ export interface JournalLayout {
   readonly spans: readonly JournalSpan[];
   /** The journal's end. */
   readonly cursor: Cursor;
-  /** Changes when a series starts again. */
+  /** Changes whenever a series begins a new epoch. */
   readonly epochs: string;
   readonly summaries: KeyedFolder;
 }
@@ -88,14 +92,17 @@ interface Stretch {
 }
 
 export class Journal implements JournalReader {
-  /** The epoch that each reset has begun. The journal learns of it only with the series' next reading. */
+  /**
+   * The current epoch of each series that was reset.
+   * The caller must set this, because the journal's files show a reset only with the series' next reading.
+   */
   resets: ReadonlyMap<string, number> = new Map();
   readonly #place: JournalPlace;
   readonly #mutex = createQueue();
-  /** The feeds of a source all read when an hour ends. One at a time holds a segment in memory. */
+  /** Lets only one caller at a time load a segment into memory, because all feeds of a source read at the end of an hour. */
   readonly #reading = createQueue();
   readonly #segments = new Map<number, Segment>();
-  /** The sum of the finished segments. */
+  /** The merged summaries of all finished segments. */
   #finished = new Summary();
 
   constructor(place: JournalPlace) {
@@ -112,7 +119,7 @@ export class Journal implements JournalReader {
         bytes += end;
         if (growing !== undefined) all.merge(growing);
       }
-      // The retention can leave nothing of a series but a withdrawal.
+      // Skip series without values. After old segments were deleted, a series may only have a record that withdraws a value.
       const filled = [...all.series.values()].filter(({ name, lastMs, epoch = 0 }) => lastMs > 0 && epoch >= (this.resets.get(name) ?? 0));
       const series = filled
         .map(({ origin: _origin, epoch: _epoch, newest: _newest, pace: _pace, ...each }) => each)
@@ -137,7 +144,7 @@ export class Journal implements JournalReader {
     return (await this.contents()).series;
   }
 
-  /** Tells where the readings lie, without reading them. */
+  /** Returns the time ranges that have readings, without loading the readings. */
   layout(): Promise<JournalLayout> {
     return this.#mutex(async () => {
       await this.#catchUp();
@@ -204,7 +211,10 @@ export class Journal implements JournalReader {
     return series.map((name) => ({ name, ...sorted(found.get(name) as Unsorted) }));
   }
 
-  /** Visits the frames that may have readings of the stretch, in the order of their arrival. Returns the cursor of the journal's end. */
+  /**
+   * Visits the frames (batches of readings) that may match the query, in the order of their arrival.
+   * Returns the cursor of the journal's end.
+   */
   async #visit(
     { series, fromMs, toMs, since, until }: Stretch,
     visit: (frame: Frame, isWanted: readonly boolean[], cursor: Cursor) => void,
@@ -266,7 +276,7 @@ export class Journal implements JournalReader {
     }
   }
 
-  /** Returns undefined if the retention has just dropped the segment. */
+  /** Decrypts a segment's frames between two offsets. Returns undefined if the writer has just deleted the segment. */
   async #framesOf(number: number, from: number, to: number): Promise<ReturnType<SegmentCipher['frames']> | undefined> {
     const file = await open(segmentPath(this.#place, number)).catch(unlessMissing);
     if (file === undefined) return undefined;
@@ -287,7 +297,7 @@ function spansOf(number: number, { end, hours, extent, growing }: Segment): Jour
   const timeIn = (hour: number) => {
     const whole = { from: hour * HOUR_MS, to: (hour + 1) * HOUR_MS };
     const filled = { from: Math.max(whole.from, extent.from), to: Math.min(whole.to, extent.to) };
-    // An hour outside the extent has a withdrawal, which changes the readings too.
+    // Use the whole hour if it lies outside the readings' range. It then has a record that withdraws a value, which changes the data too.
     return filled.from < filled.to ? filled : whole;
   };
   const times = hours === null ? [extent] : [...hours].map(timeIn);
@@ -306,7 +316,7 @@ interface Unsorted {
   readonly held: Held[];
 }
 
-/** The sort is stable, so the last of several readings with one time is the one that arrived last. */
+/** Sorts readings by time. Of several with the same time, it keeps the one that arrived last, which relies on the sort being stable. */
 function sorted({ ms, ns, values, held }: Unsorted): Omit<SeriesReadings, 'name'> {
   const compare = (a: number, b: number) => (ms[a] as number) - (ms[b] as number) || (ns[a] as number) - (ns[b] as number);
   const order = ms.map((_, index) => index).sort(compare);

@@ -1,6 +1,7 @@
 /**
- * Appends to a journal, and drops what has outlived its retention. The caller ensures that there is one writer at a time.
- * All file calls are synchronous. A slow disk therefore slows the source down, and no queue can grow.
+ * Appends readings to a journal, which stores what arrives from one machine or folder (a "source") until feeds have sent it. The journal
+ * consists of segment files, and the oldest are deleted when they exceed the limits for age or size. The caller must ensure that there is
+ * only one writer. All file calls are synchronous, so a slow disk slows the source down instead of filling a queue.
  */
 import {
   closeSync,
@@ -40,18 +41,18 @@ import { HOUR_MS, Summary } from './summary.ts';
 export interface Retention {
   readonly keepDays: number;
   readonly keepBytes: number;
-  /** What lies at or after this cursor is never dropped. Null if no feed uses the journal. */
+  /** Feeds still need the data from this position on, so it is never deleted. Null if no feed uses the journal. */
   readonly neededFrom: Cursor | null;
 }
 
 export interface JournalClocks {
   wallMs(): number;
-  /** A clock that nobody sets, and that goes on while the computer sleeps. */
+  /** A monotonic clock that keeps running while the computer sleeps. */
   steadyMs(): number;
 }
 
 const systemClocks: JournalClocks = { wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 };
-/** The journal leaves this much of the disk to the home's other files, or a twentieth of a small disk. */
+/** The journal keeps this much of the disk free for the home's other files, or a twentieth of a small disk. */
 const RESERVE_BYTES = 256 * 2 ** 20;
 
 interface OpenSegment {
@@ -59,7 +60,7 @@ interface OpenSegment {
   readonly cipher: SegmentCipher;
   readonly sinceMs: number;
   size: number;
-  /** Undefined after a failed flush. Only the file then shows what it holds. */
+  /** Undefined after a failed flush. The summary must then be rebuilt from the file. */
   summary: Summary | undefined;
 }
 
@@ -77,9 +78,9 @@ export class JournalWriter {
   retention: Retention;
   /** When the last batch with readings or held values was written, also before a restart. */
   lastArrivalMs: number | null = null;
-  /** Called when a problem, its end or a gap has been written. */
+  /** Called after a new problem, a resolved problem or a gap in the readings has been written. */
   onProblem: () => void = () => undefined;
-  /** Called when readings have reached the disk, and with each error that kept readings from it. */
+  /** `onStored` is called when readings have reached the disk. `onRefused` is called with each error that prevents this. */
   onStored: () => void = () => undefined;
   onRefused: (error: unknown) => void = () => undefined;
   readonly #place: JournalPlace;
@@ -107,7 +108,7 @@ export class JournalWriter {
   }
 
   batch(): Batch {
-    // If the clock is set back, the machines' times must not count as the future.
+    // Use the later of the two clocks. Otherwise, after our clock is set back, correct readings would be rejected as lying in the future.
     return new Batch(this.series, this.#problems, Math.max(this.#clocks.wallMs(), this.#unjumpedMs()));
   }
 
@@ -158,7 +159,9 @@ export class JournalWriter {
     throw error;
   }
 
-  /** Applies the retention by age. Call it about once a minute, with a time that leaves out the clock's jumps. */
+  /**
+   * Deletes the segments that are older than `keepDays`. Call this about once a minute, with a time that ignores jumps of the system clock.
+   */
   tidy(trustedMs = this.#clocks.wallMs()): void {
     if (this.#open !== null && this.#clocks.steadyMs() - this.#open.sinceMs >= HOUR_MS) this.finishSegment();
     const oldestMs = trustedMs - this.retention.keepDays * 24 * HOUR_MS;
@@ -177,7 +180,7 @@ export class JournalWriter {
         this.#takeIn(this.#number, open.summary);
       });
     } catch (error) {
-      // `onRefused` has reported the error. The segment stays readable, and the next start takes it in.
+      // `onRefused` has reported the error. The segment stays readable, and the next start registers it.
       if (!isAppError(error)) throw error;
     }
   }
@@ -208,7 +211,8 @@ export class JournalWriter {
   #begin(): OpenSegment {
     const { bavail, blocks, bsize } = statfsSync(this.#place.folder);
     if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
-    // A restored backup has the feeds' cursors, but no journal. Numbers that follow the time stay ahead of those cursors.
+    // Derive the segment's number from the time.
+    // A restored backup has the feeds' cursors but no journal, and new segments must come after those cursors.
     const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
     this.#number = Math.max(this.#number + 1, byTime, segmentOf(this.retention.neededFrom ?? 0) + 1);
     const cipher = new SegmentCipher(this.#place.key, this.#number);
@@ -226,7 +230,7 @@ export class JournalWriter {
     return this.#open;
   }
 
-  /** Counts a segment that nobody writes to any more. Makes its summary if that is missing. */
+  /** Registers a finished segment, and writes its summary file if that is missing. An empty segment is deleted. */
   #takeIn(number: number, written?: Summary): Summary {
     const path = summaryPath(this.#place, number);
     const sealed = existsSync(path) ? readFileSync(path) : new Uint8Array();
@@ -270,7 +274,8 @@ export class JournalWriter {
   #summarise(number: number): Summary {
     const file = openSync(segmentPath(this.#place, number), 'r+');
     try {
-      // A killed writer may have left frames that are not on disk yet. The summary must not promise more than a power cut leaves.
+      // Flush first, because a killed writer's last frames may not be on disk yet.
+      // The summary must not include frames that a power cut could lose.
       fdatasyncSync(file);
       const bytes = readFileSync(file);
       const cipher = new SegmentCipher(this.#place.key, number, bytes.subarray(0, HEADER_BYTES));

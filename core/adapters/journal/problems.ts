@@ -1,4 +1,8 @@
-/** The bounded lists of problems and gaps that frames and summaries hold (docs/spec/sources.md). */
+/**
+ * Tracks what went wrong while readings arrived from a machine or folder. A "problem" counts the readings of one series that were rejected
+ * or doubtful for one reason. A "gap" is a time range in which readings were missed. Both lists are stored with the readings in the
+ * journal, so their sizes are limited (docs/spec/sources.md).
+ */
 
 import { visibleLine } from '../../base/visible-text.ts';
 import type { Gap, SetAside } from '../../dataset/readings/readings.ts';
@@ -6,14 +10,14 @@ import type { Gap, SetAside } from '../../dataset/readings/readings.ts';
 /** Each reason has its own limit, so a frequent one hides no other. */
 export const PROBLEMS_PER_REASON_MAX = 50;
 const GAPS_MAX = 100;
-/** A full queue overflows again and again. Within this time, that is one gap. */
+/** A full queue overflows again and again, so overflows that are at most this far apart count as one gap. */
 const OVERFLOW_MS = 60_000;
 
 export interface Problem {
   readonly code: SetAside;
   readonly series: string | null;
   readonly example: string | null;
-  /** Some series of the file that has the problem, and all that are sold. */
+  /** For a problem with a file: some of the file's series, including all that a feed sells. */
   readonly affects?: readonly string[] | undefined;
   readonly lastMs: number;
   readonly isStored: boolean;
@@ -22,7 +26,7 @@ export interface Problem {
 }
 
 export class Problems {
-  /** The series of each reason are in the order of their last problem. */
+  /** The problems by reason and series. Within a reason, the most recent problem comes last. */
   readonly #byCode = new Map<SetAside, Map<string | null, Problem>>();
 
   get isEmpty(): boolean {
@@ -37,7 +41,7 @@ export class Problems {
     return (this.#byCode.get(code)?.size ?? 0) >= PROBLEMS_PER_REASON_MAX;
   }
 
-  /** Adds later problems. Beyond the limit, the oldest of their reason are forgotten. */
+  /** Adds newer problems. If a reason exceeds its limit, its oldest problems are dropped. */
   merge(later: readonly Problem[]): void {
     for (const problem of later) {
       const bySeries = this.#byCode.get(problem.code) ?? new Map<string | null, Problem>();
@@ -58,7 +62,10 @@ export interface CountedGap extends Gap {
   readonly count: number;
 }
 
-/** Appends a gap, or joins it with one of the same reason that it touches. A gap of several series names none. */
+/**
+ * Appends a gap, or merges it with an adjacent gap that has the same reason.
+ * If the two concern different series, the result has no `series`.
+ */
 export function addGap(gaps: CountedGap[], gap: CountedGap): void {
   const nearMs = gap.reason === 'overflow' ? OVERFLOW_MS : 0;
   const at = gaps.findLastIndex(
@@ -77,7 +84,10 @@ export function addGap(gaps: CountedGap[], gap: CountedGap): void {
   if (gaps.length > GAPS_MAX) gaps.shift();
 }
 
-/** Makes a machine's text safe to show. The copy lets go of the message, of which the text may be a slice. */
+/**
+ * Shortens a machine's text, and makes it safe to show.
+ * The result is a copy, because a slice would keep the whole original message in memory.
+ */
 export function excerpt(text: string, lengthMax: number): string {
   return Buffer.from(visibleLine(text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text)).toString();
 }

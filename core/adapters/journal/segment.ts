@@ -1,6 +1,8 @@
 /**
- * The files of a journal (docs/spec/sources.md). A segment is a header with a random salt, and encrypted frames.
- * Invariant: no byte of a segment is written twice. A frame's offset is therefore its nonce, and a cursor never changes its meaning.
+ * The file format of a journal, which stores the readings from one machine or folder (docs/spec/sources.md). A journal consists of numbered
+ * segment files. Each has a header with a random salt, followed by encrypted frames, which are batches of readings. A cursor packs a
+ * segment's number and an offset into one number.
+ * Invariant: no byte of a segment is written twice. A frame's offset can therefore be its nonce, and a cursor never changes its meaning.
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
@@ -46,7 +48,7 @@ export class SegmentCipher {
     this.#key = nodeAead.key(subkey(fromHex(key), `journal:${segment}`, header));
   }
 
-  /** Returns the length of the sealed bytes (4 bytes), and the sealed bytes. */
+  /** Encrypts a frame. Returns the ciphertext's length (4 bytes), followed by the ciphertext. */
   seal(offset: number, plain: Uint8Array): Buffer {
     const frame = Buffer.allocUnsafe(4 + plain.length + aeadTagBytes);
     frame.writeUInt32LE(frame.length - 4);

@@ -1,6 +1,8 @@
 /**
- * Knows the series of a journal, and decides to which of them a reading belongs (docs/spec/sources.md).
- * Invariant: a series that a feed sells takes no reading of another type or unit, even if the journal has forgotten the series.
+ * Decides to which series (the readings of one sensor) an incoming reading belongs, or why it must be rejected (docs/spec/sources.md).
+ * The register knows all series in the journal that stores a source's readings.
+ * The owner can reset a series, which begins a new "epoch", or "continue" it with the readings that arrive under another name.
+ * Invariant: a series that a feed sells accepts no reading of another type or unit, even if the journal no longer holds the series.
  */
 
 import { visibleLine } from '../../base/visible-text.ts';
@@ -11,17 +13,20 @@ import { canMean, isOneUnit } from '../../dataset/readings/series-units.ts';
 
 export const SERIES_MAX = 10_000;
 const UNIT_LENGTH_MAX = 100;
-/** A machine's series with fewer texts, such as `starting`, becomes a series of numbers with its first number. */
+/**
+ * A machine may send texts such as `starting` before its first number.
+ * If it has sent fewer than this many, the series changes from texts to numbers.
+ */
 const EARLY_TEXTS_MAX = 100;
-/** That change begins this epoch. Resets begin the later ones. */
+/** The epoch that begins when a series changes from texts to numbers. Resets use higher epochs. */
 export const NUMBERS_EPOCH = 1;
 
 export interface StoredSeries extends Series, SeriesName {
-  /** Only the readings of a series' highest epoch are read. A series that an earlier version began has none, which counts as 0. */
+  /** Only the readings of a series' highest epoch are read. A series from an earlier release has no epoch, which counts as 0. */
   readonly epoch?: number | undefined;
 }
 
-/** A feed's column. */
+/** A series that a feed sells as one of its columns. */
 export interface SoldSeries {
   readonly series: string;
   readonly title: string;
@@ -30,10 +35,11 @@ export interface SoldSeries {
   /** The unit in the journal. The owner may have given the column another one. */
   readonly statedUnit: string | null;
   readonly isLegacy: boolean;
-  /** The origin in the journal. It says which of a topic's sensors has this name. */
+  /** The series' origin in the journal. If an MQTT topic has several sensors, it says which of them has this name. */
   readonly origin?: string | undefined;
 }
 
+/** The owner's decision about a reported problem. */
 export interface Answer {
   readonly code: string;
   /** Null stands for all series. */
@@ -45,7 +51,10 @@ export interface Answer {
 
 export interface SeriesSettings {
   readonly isMachine?: boolean;
-  /** Whether Vouchsafe 0.2.0 or earlier made the source. It asked nothing about long lists or a listener's quality. */
+  /**
+   * Whether Vouchsafe 0.2.0 or earlier made the source.
+   * Those releases did not ask the owner about long lists in messages, or about the quality codes that a listening source receives.
+   */
   readonly isOlder?: boolean;
   readonly sold?: readonly SoldSeries[];
   readonly resets?: readonly { readonly series: string; readonly epoch: number }[] | undefined;
@@ -57,7 +66,7 @@ export interface KnownSeries {
   series: StoredSeries;
   /** The newest segment that may hold the series. */
   segment: number;
-  /** Its place in the last batch that had it. That saves a lookup for each reading. */
+  /** The series' index in the last batch that contained it. Caching it saves a lookup for each reading. */
   place: number;
   readings: number;
   readonly times: RecentTimes;
@@ -66,7 +75,10 @@ export interface KnownSeries {
 export class SeriesRegister {
   isMachine = false;
   isOlder = false;
-  /** The known series with a position in a list. They have their own limit, so a long list crowds out no other device. */
+  /**
+   * The series that are named after a position in a list within a message.
+   * They have their own limit, so one long list cannot use up the room for other devices.
+   */
   readonly #positional = new Set<string>();
   #storedLists: ReadonlySet<string> | undefined;
   #soldLists = new Set<string>();
@@ -160,10 +172,11 @@ export class SeriesRegister {
     if (this.#isFullFor(name) && !this.#sold.has(name)) return 'too-many';
     if (name === '' || name !== visibleLine(name)) return 'name';
     if (!this.#fitsFeeds(name, kind, given.unit)) return 'other-kind';
-    // A machine's decoder or pins decide which sensor has a sold name.
+    // Another sensor must not take over a sold series' name.
+    // For a machine, this is decided earlier, by its decoder or its pinned variables.
     if (!this.isMachine && name === given.name && (this.soldOrigin(name) ?? given.origin) !== given.origin) return 'other-series';
     const epoch = this.#epochs.get(name) ?? (this.#isSoldLegacy(name) ? undefined : 0);
-    // The copy lets go of the request's text, of which the name is a slice.
+    // Copy the strings, because the name is a slice that would keep the request's whole text in memory.
     return this.#begin(structuredClone({ name, kind, unit: given.unit, origin: given.origin, epoch }));
   }
 

@@ -1,4 +1,7 @@
-/** Tells the user why readings were set aside or are in doubt, and what mends that. */
+/**
+ * The messages for problems with the readings from a machine or folder. A reading is either "set aside" (not stored) or stored with a
+ * doubt. For each reason, `why` explains the problem to the user, and `step` says how to fix it.
+ */
 
 import { type LocalizedText, listed, type Sentence, say } from '../../base/sentence.ts';
 import type { SetAside } from '../../dataset/readings/readings.ts';
@@ -10,7 +13,7 @@ interface Reason {
   readonly why: Sentence;
   readonly step: Sentence;
   readonly action?: ProblemView['action'];
-  /** Such a reading is an ordinary gap, and no question for the owner. */
+  /** If set, the reading just counts as missing, and the owner is not asked to act. */
   readonly isQuiet?: true;
 }
 

@@ -1,4 +1,8 @@
-/** What a stretch of a journal holds. A finished segment has its summary in a file, which can always be made again from the segment. */
+/**
+ * Summarises a segment, one file of the journal that stores a source's readings: which series and hours it has, and which problems
+ * occurred. Readers use summaries to avoid decrypting whole segments.
+ * The summary of a finished segment is saved in a file, which can always be rebuilt from the segment.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import { joinPaces, type Pace, withArrival } from '../../dataset/readings/pace.ts';
@@ -16,7 +20,7 @@ const LAST_LENGTH_MAX = 100;
 
 type Tally = { -readonly [Field in keyof SeriesSummary]: SeriesSummary[Field] } & Pick<StoredSeries, 'origin' | 'epoch'> & {
     newest?: { ms: number; ns: number; digest: number };
-    /** Only arrivals that bring a newer time count. */
+    /** How often the series' readings arrive. Only arrivals that bring a newer timestamp count. */
     pace?: Pace;
   };
 
@@ -43,7 +47,7 @@ export class Summary {
     for (const gap of gaps) addGap(this.gaps, gap);
     const tallies = series.map((each) => this.#tallyOf(each));
     const earlierMs = tallies.map(({ lastMs }) => lastMs);
-    // For each series, the place of its newest reading, or its newest held value.
+    // For each series, the offset of its newest reading in the frame, or its newest held value (one that applies to a span of time).
     const newest = new Array<number | Held | undefined>(series.length);
     let lastHour = -1;
     const note = (place: number, firstMs: number, lastMs: number, found: number | Held) => {
@@ -63,7 +67,8 @@ export class Summary {
       },
       (place, held, isWithdrawn) => {
         const [firstMs, lastMs] = millisecondsOf(held);
-        // A change comes before the record that ends the earlier value, and both can touch one millisecond.
+        // Count only the held value's whole milliseconds.
+        // Its record comes after the reading that ends it, and must not replace that reading as the newest.
         if (!isWithdrawn) note(place, firstMs, Number(held.toNs / NS_PER_MS) - 1, held);
         for (let hour = Math.floor(firstMs / HOUR_MS); hour * HOUR_MS <= lastMs && this.hours !== null; hour++) this.#noteHour(hour);
       },
@@ -83,7 +88,7 @@ export class Summary {
     }
   }
 
-  /** Adds the series and counts of a later stretch. */
+  /** Adds the series and counts of a later segment's summary. */
   merge(later: Summary): void {
     this.lastArrivalMs = later.lastArrivalMs ?? this.lastArrivalMs;
     this.#count(later.setAside);
@@ -93,14 +98,14 @@ export class Summary {
       const tally = this.#tallyOf(each);
       tally.readings += each.readings;
       tally.firstMs = Math.min(tally.firstMs, each.firstMs);
-      // The summaries of released versions have no pace.
+      // The summaries of older releases have no `pace`.
       if (each.lastMs > tally.lastMs)
         tally.pace = each.pace ? joinPaces(tally.pace, each.pace) : withArrival(undefined, later.lastArrivalMs ?? 0, false);
       if (each.lastMs >= tally.lastMs) Object.assign(tally, { lastMs: each.lastMs, last: each.last });
     }
   }
 
-  /** The time that holds all readings, and how many of them the fastest series has. */
+  /** Returns the time range of all readings, and the highest number of readings in one series. */
   extent(): { from: number; to: number; readings: number } {
     const extent = { from: Infinity, to: 0, readings: 0 };
     for (const { firstMs, lastMs, readings } of this.series.values()) {
@@ -134,7 +139,7 @@ export class Summary {
     return Object.assign(summary, rest, { hours: hours && new Set(hours), series: byName });
   }
 
-  /** The tally of an outdated epoch is not kept. */
+  /** Returns the counters of a series. A reset begins a new epoch with new counters, and counters for an older epoch are discarded. */
   #tallyOf({ name, kind, unit, origin, epoch }: StoredSeries): Tally {
     const known = this.series.get(name);
     if (known !== undefined && (known.epoch ?? 0) === (epoch ?? 0)) {

@@ -1,8 +1,9 @@
 /**
- * Adds checksums to the ledger's store, because classic-level does not verify LevelDB's own checksums.
- * We append to each value a CRC-32 of the entry's key and value. Each batch of writes also updates a stored sum of all checksums.
- * If an entry is missing or outdated, the checksums of the entries do not add up to the stored sum.
- * Only `check` and `inBatches` add up all entries. Single reads have their own guards: see docs/spec/ledger-store.md.
+ * Detects damage in the LevelDB store that holds a validator's blockchain, the ledger.
+ * The classic-level library does not verify LevelDB's own checksums, so we append a CRC-32 of key and value to each value.
+ * Each batch of writes also updates a stored sum of all checksums, which reveals missing or outdated entries.
+ * Only `check` and `inBatches` add up all entries.
+ * Single reads have their own guards, such as a second "mirror" entry for each index entry (docs/spec/ledger-store.md).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { concatBytes, equalBytes, toBigEndian } from '../../base/bytes.ts';
@@ -38,14 +39,15 @@ import { lacksMirror, mirroredView, mirrorWrites } from './index-mirror.ts';
 import { type UpgradeProgress, upgradeStore } from './store-upgrade.ts';
 
 const batchNumberRange = { from: Uint8Array.of(255, 4), to: Uint8Array.of(255, 5) };
-/** A step of this size holds up the event loop and the writes for a few milliseconds. */
+/** The full check runs in steps of this size. One step blocks the event loop and the writes for a few milliseconds. */
 const checkStep = { limit: 500, bytesMax: 262_144 };
 /** Each write stores the check's progress. An idle ledger stores it after this many steps, or about ten seconds. */
 const unsavedStepsMax = 200;
+/** A paced check sleeps this many times as long as each step took. */
 const restPerWork = 9;
-/** Bounds the rest after a step that waited for a busy or sleeping computer. */
+/** The longest sleep between two steps. A step can seem very slow if the computer was busy or asleep. */
 const restMsMax = 250;
-/** The consensus runs between two batches of a backup. */
+/** The entries in one batch of a backup. Batches are small, so the consensus can run between them. */
 const copiedEntriesMax = 2_000;
 
 /** One of the store's files. */
@@ -58,13 +60,13 @@ export interface Table {
 }
 
 export interface PlainStore extends LedgerStore {
-  /** The oldest comes first. */
+  /** Returns the store's table files, oldest first. */
   tables(): Table[];
 }
 
 /** Returns a wrapper that verifies every read, and throws `damaged()` if a check fails. Only an upgrade reads the whole store. */
 export async function checkedStore(raw: PlainStore, damaged: () => Error, onUpgrade?: UpgradeProgress): Promise<CheckedStore> {
-  // In a mixed table, a single fault could hide both an index entry and its mirror.
+  // Verify the mixed tables at once, because a single fault in such a file could hide both an index entry and its mirror.
   if (raw.tables().some((table) => table.isMixed && !table.isIntact())) throw damaged();
   const plain = await withBatchNumbers(raw, damaged);
   const view = checksumView(plain, damaged);
@@ -137,7 +139,7 @@ class SummedStore {
       const changes: StoreWrite[] = [];
       for (const { key, value, isNew } of lastByKey.values()) {
         const replaced = isNew ? undefined : this.#view.get(key);
-        // LevelDB would keep a deletion mark, which slows each scan of the pending transactions.
+        // Skip deleting a key that does not exist. LevelDB would keep a tombstone, which slows each scan of the pending transactions.
         if (value === null && replaced === undefined) continue;
         changes.push({ key, value });
         for (const sum of Buffer.compare(key, pass.next) < 0 ? [summary, pass.found] : [summary]) {
@@ -182,7 +184,7 @@ class SummedStore {
     this.#pass = { ...this.#pass, table: table.number };
   }
 
-  /** Returns false if no entry is left. */
+  /** Checks the next step's entries. Returns false if no entry is left. */
   async #checkEntries(): Promise<boolean> {
     const entries = await this.#view.scan({ from: this.#pass.next, to: ledgerRange.to, ...checkStep });
     const found = { ...this.#pass.found };

@@ -1,7 +1,7 @@
 /**
- * Manages a folder next to the ledger's for a copy (snapshot) of another validator's ledger.
- * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy can be resumed.
- * A crash at any point is therefore safe.
+ * A validator that is far behind can copy the ledger (the stored blockchain) from another validator.
+ * This file manages the folder of that copy, next to the validator's own ledger. One atomic rename marks a copy as complete.
+ * At the next start, a complete copy replaces the ledger, and an incomplete copy can be resumed. A crash at any point is therefore safe.
  */
 
 import { existsSync } from 'node:fs';
@@ -114,7 +114,7 @@ export class CopyFolder {
   }
 }
 
-/** Returns false if cancelled. @throws AppError `LEDGER_STORE_CORRUPT` */
+/** Checks the whole store for damage. Returns false if `isWanted` cancels the check. @throws AppError `LEDGER_STORE_CORRUPT` */
 function checkWhile(store: CheckedStore, isWanted: () => boolean): Promise<boolean> {
   const cancel = new AbortController();
   const watch = setInterval(() => isWanted() || cancel.abort(), 100);

@@ -1,22 +1,29 @@
-/** The checksums of a store's entries, and the records that add them up (docs/spec/ledger-store.md). */
+/**
+ * The checksums that protect a validator's key-value store of the blockchain, the ledger (docs/spec/ledger-store.md).
+ * Each value ends with a CRC-32. A `Summary` record holds the sum of all checksums, which reveals missing entries.
+ * A `Pass` record holds the progress of a full check, so the check can resume after a restart.
+ */
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
 import { type KeyRange, keyAfter, openingRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
 
 const checksumBytes = 4;
-/** The store's own keys sort after this range. */
+/** The keys of the ledger's entries. The store's bookkeeping records sort after this range. */
 export const ledgerRange: KeyRange = { from: Uint8Array.of(0), to: Uint8Array.of(255) };
 /** The key of the entry that holds the sum of the checksums of all ledger entries, modulo 2^32. */
 export const totalKey = Uint8Array.of(255, 0);
-/** The key of the {@link Summary}. Older programs update only `totalKey`, so two different sums show that one of them wrote last. */
+/**
+ * The key of the {@link Summary}.
+ * Older releases update only `totalKey`, so different sums in the two records show that an older release wrote last.
+ */
 const summaryKey = Uint8Array.of(255, 1);
 const passKey = Uint8Array.of(255, 3);
 
 export interface Summary {
   /** The sum of all checksums. */
   total: number;
-  /** The sum of the checksums in `openingRanges`. */
+  /** The sum of the checksums in `openingRanges`, the keys that are verified whenever the store is opened. */
   openingTotal: number;
   entries: number;
 }
@@ -26,7 +33,10 @@ export interface Pass {
   /** The number of the last verified table file. */
   readonly table: number;
   readonly next: Uint8Array;
-  /** Covers the entries below `next`. Each write keeps it current, so a pass needs no snapshot and outlasts a restart. */
+  /**
+   * The sums of the entries that were checked so far, which are those below the key `next`.
+   * Each write keeps them current, so a pass needs no snapshot and survives a restart.
+   */
   readonly found: Summary;
 }
 
@@ -99,12 +109,12 @@ export function readSummary(view: StoreView): Summary | undefined {
   return summary?.total === storedTotal(view) ? summary : undefined;
 }
 
-/** `total` is the sum of the whole store, which format 1 lacks. */
+/** Returns the write that saves a pass. `total` is the sum of the whole store, which a store of format 1 lacks. */
 export function passWrite({ table, next, found }: Pass, total = 0): StoreWrite {
   return withChecksum({ key: passKey, value: summaryEncoder(found).uint(table, 8).bytes(next).uint(total, 4).finish() });
 }
 
-/** Returns a new pass if an older program has changed the store since the stored one. */
+/** Returns the stored pass. Starts a new one if there is none, or if an older release has changed the store since. */
 export function readPass(view: StoreView): Pass {
   const bytes = view.get(passKey);
   if (bytes === undefined) return newPass();

@@ -1,4 +1,7 @@
-/** Reads the genesis document from a file. */
+/**
+ * Reads the genesis document from a file.
+ * This JSON document defines how a blockchain starts, so all validators of a network must use the same one.
+ */
 
 import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';

@@ -14,9 +14,13 @@ const rate = { burst: 2_000, perSecond: 200 };
 /** `waitingMax` limits the queued requests of one IP network. `networksMax` limits the number of IP networks that we track. */
 const waitingMax = 128;
 const networksMax = 10_000;
-/** A request that has not begun after this time is refused as busy. After 5 seconds of silence, a client takes a validator for dead. */
+/**
+ * A request that has not begun after this time is refused as busy.
+ * The refusal must come early, because a client considers a validator dead after 5 seconds without a response.
+ */
 const waitingMsMax = 3_000;
 
+/** The request queue and the budget of processor time of one IP network. */
 class Guest implements RpcGuest {
   waiting = 0;
   readonly mutex = createQueue();

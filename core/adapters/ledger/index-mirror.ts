@@ -6,7 +6,7 @@
 import { concatBytes } from '../../base/bytes.ts';
 import { indexRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
 
-/** The mirror sorts after all ledger keys, where older programs do not read. */
+/** With this prefix, the mirror's keys sort after all ledger keys. Older versions of Vouchsafe do not read that range. */
 const mirrorPrefix = Uint8Array.of(255, 2);
 const noBytes = new Uint8Array(0);
 const indexPrefixes = new Set(indexRanges.map(({ from }) => from[0]));
@@ -15,16 +15,21 @@ const isIndex = (key: Uint8Array): boolean => indexPrefixes.has(key[0]);
 const mirrorKey = (key: Uint8Array): Uint8Array => concatBytes(mirrorPrefix, key);
 const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
 
-/** Returns the writes to the mirror that belong into the same batch as `writes`. */
+/** Returns the mirror updates for the index entries among `writes`. The caller must store both in one atomic batch. */
 export function mirrorWrites(writes: readonly StoreWrite[]): StoreWrite[] {
   return writes.filter(({ key }) => isIndex(key)).map(({ key, value }) => ({ key: mirrorKey(key), value: value && noBytes }));
 }
 
+/** Whether `key` belongs to an index, but has no entry in the mirror. */
 export const lacksMirror = (plain: StoreView, key: Uint8Array): boolean => isIndex(key) && plain.get(mirrorKey(key)) === undefined;
 
-/** Wraps `view`, and throws `damaged()` if a read omits an index entry that the mirror in `plain` has. */
+/**
+ * Wraps `view` so that a read throws `damaged()` if it misses an index entry that the mirror lists.
+ * `plain` is the raw store, from which the mirror is read.
+ */
 export function mirroredView(view: StoreView, plain: StoreView, damaged: () => Error): StoreView {
-  // The store writes in another thread. An entry is missing only if it is read after its mirror, and still absent.
+  // The store writes in another thread, so an entry can arrive between two reads.
+  // We therefore report damage only if we read the entry after its mirror key, and the entry is still absent.
   return {
     get: (key) => {
       const value = view.get(key);

@@ -1,8 +1,9 @@
 /**
- * Serves JSON-RPC over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if it has a loopback host.
- * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
- * Clients that come over TLS or through a node's front may be on other machines ("guests").
- * The server accepts only POST requests from them, and limits their rate. In a closed network, they need a token.
+ * Serves a validator's JSON-RPC interface over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if
+ * it has a loopback host. To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
+ * Clients that come over TLS or through the node's reverse proxy (its "front") may be on other machines, and are called guests.
+ * The server accepts only POST requests from guests, and limits their rate.
+ * In a closed network, whose chain is not public, guests also need an access token.
  */
 import { once } from 'node:events';
 import { promisify } from 'node:util';
@@ -40,16 +41,22 @@ const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 const guestRequestBytesMax = 524_288;
 /** If a response to a guest is longer than this limit, the guest's next request waits until the guest has read that response. */
 const responseAheadMax = 65_536;
-/** Packing a shorter response saves too little. */
+/** Responses below this length are not compressed, because that would save too little. */
 const packedLengthMin = 1_024;
-/** The speed of packing. A measured time would include the wait for a free thread. */
+/**
+ * The assumed speed of compression, from which we estimate the time to charge a guest.
+ * A measured time would include the wait for a free thread.
+ */
 const packedLengthPerMs = 50_000;
 
 /** All servers in this process share these limits, because they all compete for the same processor time. */
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
-/** These methods tell nothing of members, listings or trades (docs/spec/chain-access.md). */
+/**
+ * The methods that need no token even in a closed network, because they reveal nothing about members, listings or trades
+ * (docs/spec/chain-access.md).
+ */
 const publicMethods: ReadonlySet<unknown> = new Set([
   'eth_blockNumber',
   'eth_chainId',
@@ -58,9 +65,10 @@ const publicMethods: ReadonlySet<unknown> = new Set([
   'vouchsafe_validators',
   'web3_clientVersion',
 ]);
-/** A longer request without a token is not parsed. */
+/** In a closed network, a request without a token is refused unparsed if it is longer than this. */
 const publicLengthMax = 1_024;
 
+/** Checks the access tokens of guests. */
 export interface RpcGate {
   readonly isClosed: boolean;
   /** Returns the value of `WWW-Authenticate`, or null if the token is valid. */
@@ -177,7 +185,10 @@ function createServer({ tls, front }: ListenAddress): FastifyInstance {
   }) as unknown as FastifyInstance;
 }
 
-/** Asks a guest without a valid token for one. Only a closed network also refuses the request. */
+/**
+ * Checks a guest's token, and sets the header `WWW-Authenticate` if the token is missing or invalid. In a closed network, such a request is
+ * also refused with status 401, unless its method is public. Returns whether the request was refused.
+ */
 function isTurnedAway(gate: RpcGate, { headers, body }: FastifyRequest, reply: FastifyReply): boolean {
   const challenge = gate.challengeFor(headers.authorization?.replace(/^Bearer /, '') ?? '');
   if (challenge === null) return false;
@@ -197,7 +208,7 @@ function acceptsGzip({ headers }: FastifyRequest): boolean {
   return /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i.test(String(headers['accept-encoding']));
 }
 
-/** Packs in another thread, because the consensus runs in this one. The time counts against a guest's budget. */
+/** Compresses a response in another thread, because the consensus runs in this one. The time counts against the guest's budget. */
 async function packed(response: string, guest: RpcGuest | null): Promise<Buffer> {
   const bytes = await promisify(gzip)(response, { chunkSize: Math.min(response.length, 262_144) });
   guest?.spend(response.length / packedLengthPerMs);

@@ -1,4 +1,7 @@
-/** Opens, replaces and copies the ledger's folder. */
+/**
+ * Manages the folder of a validator's ledger, the database with its blocks and state.
+ * The functions here open a ledger, move a damaged one aside, and copy a ledger to a new folder.
+ */
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -34,7 +37,7 @@ export async function copyLedger(ledger: LedgerStore, folder: string): Promise<v
   const frozen = ledger.freeze();
   try {
     const copy = await openLevelLedgerStore(folder);
-    // Damage to the copy must not count against the ledger.
+    // Report a failure of the copy as a disk error, so that the caller does not conclude that the original ledger is damaged.
     const write: LedgerStore['write'] = (entries) => copy.write(entries).catch((error: unknown) => Promise.reject(unwritable(error)));
     try {
       await inBatches(frozen, write).finally(() => copy.close());
@@ -47,7 +50,7 @@ export async function copyLedger(ledger: LedgerStore, folder: string): Promise<v
   }
 }
 
-/** Copies the first of these closed ledgers that is not damaged. */
+/** Copies the first undamaged ledger among `folders` to `target`. The ledgers must not be open. */
 export async function copyFirstIntact(folders: readonly string[], target: string): Promise<void> {
   for (const folder of folders) {
     try {

@@ -1,30 +1,41 @@
-/** Finds damage that would make LevelDB abort the process at each start, fail without naming it, or delete the ledger. */
+/**
+ * Checks the folder of a validator's LevelDB database for damage that LevelDB itself handles badly.
+ * Without these checks, LevelDB could abort the process at each start, fail without reporting corruption, or delete the stored data.
+ * "Tables" are LevelDB's data files (`.ldb`).
+ */
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import { ifWritable, renameDurably, unlessMissing, writing } from '../system/atomic-file.ts';
 import { loadTableCheck } from './level-table.ts';
 
-/** An empty file with this prefix and the time exists while a process has the store open. */
+/**
+ * While a process has the database open, an empty file exists whose name is this prefix and the time of opening.
+ * A leftover file therefore shows a crash.
+ */
 const openPrefix = 'OPEN-';
 const crashLoop = { runs: 2, withinMs: 3_600_000 };
 
-/** If the folder cannot be read, LevelDB creates it or reports the reason. */
+/** Lists a folder's files. A folder that cannot be read counts as empty, because LevelDB will then create it or report the error. */
 const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
 
-/** Without the file `CURRENT`, LevelDB would begin a new store and delete the tables. */
+/** Whether the folder has data files, but no file `CURRENT`. In that case, LevelDB would start a new database and delete the tables. */
 export async function lacksCurrent(folder: string): Promise<boolean> {
   const names = await namesIn(folder);
   return !names.includes('CURRENT') && names.some((name) => /\.(ldb|log)$/.test(name));
 }
 
+/** Whether the manifest file that `CURRENT` names is missing. */
 export async function lacksManifest(folder: string): Promise<boolean> {
   const names = await namesIn(folder);
   const current = await readFile(join(folder, 'CURRENT'), 'latin1').catch(() => undefined); // the caller reports LevelDB's own error
   return current !== undefined && names.length > 0 && !names.includes(current.slice(0, -1));
 }
 
-/** Call it before LevelDB opens the folder, and call its result after closing. After repeated crashes, it verifies all tables. */
+/**
+ * Detects repeated crashes, and then verifies all tables and moves the damaged ones aside.
+ * Call this function before LevelDB opens the folder, and call the returned function after LevelDB has closed it.
+ */
 export async function guardAgainstCrashLoop(folder: string): Promise<() => Promise<void>> {
   const names = await namesIn(folder);
   if (names.length === 0) return async () => undefined;
@@ -39,7 +50,10 @@ export async function guardAgainstCrashLoop(folder: string): Promise<() => Promi
   return () => remove(own);
 }
 
-/** Only LevelDB knows which tables it needs. If it misses one, it reports corruption without reading any. */
+/**
+ * Renames each table that has a wrong checksum. We do not report damage here, because only LevelDB knows which tables it still needs.
+ * If a needed table is missing, LevelDB reports corruption without reading any table.
+ */
 async function hideDamagedTables(paths: readonly string[]): Promise<void> {
   const stateOf = await loadTableCheck();
   for (const path of paths) {

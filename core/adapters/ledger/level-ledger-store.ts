@@ -1,4 +1,8 @@
-/** Implements the ledger's store with LevelDB. Each write is one atomic batch, and resolves only after it is synced to disk. */
+/**
+ * Implements the key-value store of a validator's ledger (its blocks and state) with LevelDB. Each write is one atomic batch, and resolves
+ * only after it is synced to disk. This file also turns LevelDB's errors into AppErrors that distinguish damaged data from a failing disk.
+ * "Tables" are LevelDB's data files.
+ */
 
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
@@ -26,7 +30,7 @@ const writeBufferBytes = 16_777_216;
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
- * A store that an older program wrote is read once in full. Meanwhile, `onUpgrade` receives each new percentage.
+ * A store from an older version of Vouchsafe is upgraded first, which reads it in full. `onUpgrade` receives the progress in percent.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_PLATFORM_UNSUPPORTED`, `LEDGER_STORE_CORRUPT`
  */
 export async function openLevelLedgerStore(folder: string, onUpgrade?: (percent: number) => void): Promise<CheckedStore> {
@@ -74,7 +78,7 @@ export async function openLevel(folder: string): Promise<LevelStore> {
   const stateOf = await loadTableCheck();
   const { database, close } = await openDatabase(folder);
   const tables = () => tablesOf(folder, () => database.getProperty('leveldb.sstables'), stateOf);
-  // The EVM would blame the transaction for any error that is no AppError.
+  // Storage failures must become AppErrors, because the EVM treats any other error as a fault of the transaction.
   const readingError = (error: unknown) => {
     if (isDamage(error, tables)) return damaged(folder);
     return String(error).includes('IO error') ? unreadable(folder, error) : error;
@@ -107,7 +111,8 @@ export async function openLevel(folder: string): Promise<LevelStore> {
   return {
     ...view(),
     write: async (writes) => {
-      // LevelDB would append to a half-written record, and lose the new batch at its next opening.
+      // After one failed write, refuse all further writes.
+      // LevelDB would append to a half-written record, and lose the new batch when it next opens.
       if (writeFailure !== undefined) throw writeFailure;
       try {
         // A chained batch costs less per entry than an array of operations.
@@ -134,14 +139,17 @@ export async function openLevel(folder: string): Promise<LevelStore> {
   };
 }
 
-/** `list` returns a line for each table in use: ` NUMBER:BYTES['FIRST KEY' @ 1 : 1 .. 'LAST KEY' @ 2 : 1]`. */
+/**
+ * Lists the tables that LevelDB uses, sorted by number.
+ * `list` returns a line for each table: ` NUMBER:BYTES['FIRST KEY' @ 1 : 1 .. 'LAST KEY' @ 2 : 1]`.
+ */
 function tablesOf(folder: string, list: () => string, stateOf: TableCheck): Table[] {
   const tables = [...list().matchAll(/^ (\d+):\d+\[(.*)/gm)].map(([line, number = '', keys = '']) => ({
     number: Number(number),
     isMixed: !keys.startsWith("'\\xff") && keys.includes(" .. '\\xff"),
     isIntact: () => {
       try {
-        // A compaction may have replaced the table meanwhile.
+        // A table that is not listed any more counts as intact, because a compaction has replaced it.
         return stateOf(join(folder, `${number.padStart(6, '0')}.ldb`)) === 'intact' || !list().includes(line);
       } catch (error) {
         throw unreadable(folder, error);
@@ -151,7 +159,7 @@ function tablesOf(folder: string, list: () => string, stateOf: TableCheck): Tabl
   return tables.sort((one, other) => one.number - other.number);
 }
 
-/** Some platforms have no binary of LevelDB. Every role but the validator works there. */
+/** Loads LevelDB on demand, because some platforms have no binary of it. Everything except the validator still works there. */
 async function loadLevel() {
   try {
     return await import('classic-level');
@@ -169,8 +177,8 @@ async function loadLevel() {
 }
 
 /**
- * Any read can reveal damage, and a write reports the damage that a compaction has met.
- * For a missing or truncated table, LevelDB gives only a system error with the file's name.
+ * Whether an error of LevelDB means that the database is damaged. Any read can reveal damage, and a write reports the damage that a
+ * compaction has found. For a missing or truncated table, LevelDB gives only a system error with the file's name, so we check that file.
  */
 function isDamage(error: unknown, tables: () => Table[]): boolean {
   const { cause, code } = causeOf(error);

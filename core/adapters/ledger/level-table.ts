@@ -19,7 +19,7 @@ interface BlockHandle {
   readonly end: number;
 }
 
-/** `incomplete` means that the file or its end is missing. That is damage only if LevelDB uses the table. */
+/** Checks one table file. `incomplete` means that the file or its end is missing, which is damage only if LevelDB uses the table. */
 export type TableCheck = (path: string) => 'intact' | 'incomplete' | 'damaged';
 
 export const loadTableCheck = once(async (): Promise<TableCheck> => {

@@ -18,11 +18,16 @@ type GT = InstanceType<Mcl['GT']>;
 interface PreparedG2 {
   /** The coefficients of the point's Miller loop. They occupy WebAssembly memory until `destroy` is called. */
   readonly lines: InstanceType<Mcl['PrecomputedG2']>;
-  /** The latest loop, with its point of G1. A Groth16 check always pairs the key's beta with the same alpha. */
+  /**
+   * The latest Miller loop with this point, and the G1 point that it was computed for.
+   * Caching it pays off, because a Groth16 check always pairs the key's beta with the same alpha.
+   */
   last?: { readonly left: Hex; readonly loop: GT };
 }
 
-/** Three of the four G2 points in a Groth16 check belong to the key, so the most recently used points stay prepared. */
+/**
+ * The size of the cache of prepared G2 points. Three of the four G2 points in a Groth16 check belong to the verifying key, so they recur.
+ */
 export const preparedPointsMax = 64;
 
 const fieldBytes = 32;
@@ -95,7 +100,7 @@ class MclBn254 implements EVMBN254Interface {
     return result;
   }
 
-  /** Validates both points. Returns null if one is infinity, because their pairing is then 1. */
+  /** Validates both points, and computes their Miller loop. Returns null if either point is infinity, because their pairing is then 1. */
   #millerLoop(leftBytes: Uint8Array, rightBytes: Uint8Array): GT | null {
     const left = toHex(leftBytes);
     const point = this.#g1(leftBytes);
@@ -105,7 +110,10 @@ class MclBn254 implements EVMBN254Interface {
     return right.last.loop;
   }
 
-  /** Returns null for infinity. The result is valid only until the next call. */
+  /**
+   * Returns a G2 point's precomputed form, from the cache if possible, or null for infinity.
+   * The result is valid only until the next call, which may evict it.
+   */
   #prepare(bytes: Uint8Array): PreparedG2 | null {
     const key = toHex(bytes);
     let prepared = this.#prepared.get(key);

@@ -1,5 +1,6 @@
 /**
- * Chooses one ledger among those of several validators, and removes the others, the *spares*.
+ * Reduces the ledgers of several validators to one. A ledger is a database with a copy of the blockchain.
+ * We choose the longest ledger, give it the pending transactions of the others (the *spares*), and remove the spares.
  * The chosen ledger stays where it is, so the choice needs no disk space and is safe to interrupt.
  */
 import { existsSync } from 'node:fs';
@@ -16,7 +17,7 @@ import { openLevel, openLevelLedgerStore } from './level-ledger-store.ts';
 
 interface FoundLedger {
   readonly folder: string;
-  /** -1 if the ledger is empty, and -2 if it is damaged. */
+  /** The height of the last block. It is -1 if the ledger is empty, and -2 if the ledger is damaged. */
   readonly height: number;
   readonly damage?: AppError;
   readonly genesisHash?: Hex | undefined;
@@ -26,7 +27,7 @@ interface FoundLedger {
 export interface LedgerChoice {
   readonly folder: string;
   readonly spares: readonly string[];
-  /** The spares' pending transactions. Their validators have acknowledged them. */
+  /** The spares' pending transactions. They must not be lost, because their validators have acknowledged them. */
   readonly pending: readonly StoreWrite[];
 }
 
@@ -54,7 +55,10 @@ export async function findLedgers(folders: readonly string[], genesisHash: Hex):
   return { found: found.sort((one, other) => other.height - one.height), unusable };
 }
 
-/** Avoids the upgrade of a ledger, which takes time and disk space. */
+/**
+ * Reads a ledger's height, genesis hash and pending transactions.
+ * If possible, it does so without upgrading the ledger, which takes time and disk space.
+ */
 async function inspect(folder: string): Promise<FoundLedger> {
   await adoptCopy(folder);
   const mismatch = new Error('an entry has no valid checksum');
@@ -65,7 +69,8 @@ async function inspect(folder: string): Promise<FoundLedger> {
     );
   } catch (error) {
     if (error !== mismatch) throw error;
-    // The ledger is damaged, or has format 1. Only a full opening can tell.
+    // The ledger is either damaged or in format 1, which has no checksums.
+    // Only opening it normally, with the upgrade, distinguishes the two cases.
     return readAndClose(folder, await openLevelLedgerStore(folder));
   }
 }
@@ -105,7 +110,10 @@ export async function adoptPending(store: LedgerStore, { pending }: LedgerChoice
   if (writes.length > 0) await store.write(writes);
 }
 
-/** Call it only after the chosen ledger has passed a whole check. The rename keeps a half-deleted ledger from being opened. */
+/**
+ * Deletes a spare ledger. Call this only after the chosen ledger has passed a complete integrity check.
+ * The folder is renamed first, so that a half-deleted ledger is never opened.
+ */
 export async function removeSpare(folder: string): Promise<void> {
   await remove(`${folder}-copy`);
   if (existsSync(folder)) await writing(folder, () => renameDurably(folder, discarded(folder)));

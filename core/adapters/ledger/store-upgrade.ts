@@ -1,4 +1,8 @@
-/** Verifies a store that is new or that an older program wrote, and adds the mirror. Each batch stores how far the upgrade has come. */
+/**
+ * Brings a validator's key-value store to the current format, if the store is new or an older version wrote it.
+ * The upgrade adds a checksum to each entry of a store in format 1, verifies all entries, and builds the mirror, a second copy of the index
+ * keys that reveals lost entries (index-mirror.ts). Each batch also saves the progress, so an interrupted upgrade can resume.
+ */
 import { equalBytes } from '../../base/bytes.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import {
@@ -21,9 +25,13 @@ import { mirrorWrites } from './index-mirror.ts';
 /** While a store of format 1 gets its checksums, this entry holds the key at which to continue. Afterwards, it holds its own key. */
 const progressKey = ledgerRange.to;
 
-/** Receives the key up to which the upgrade is stored. */
+/** Reports progress after each batch. `next` is the key at which the upgrade continues. */
 export type UpgradeProgress = (next: Uint8Array) => Promise<void>;
 
+/**
+ * Upgrades the raw store `plain`, and returns a summary of its entries.
+ * Throws `damaged()` if an entry has a wrong checksum, or if the entries do not add up to the stored total.
+ */
 export async function upgradeStore(plain: LedgerStore, damaged: () => Error, onProgress?: UpgradeProgress): Promise<Summary> {
   const view = checksumView(plain, damaged);
   const isFormat1 = await addChecksums(plain, damaged);

@@ -1,6 +1,7 @@
 /**
- * Reads the flat state from the store, and verifies each value against the tries, whose nodes are verified by their hashes.
- * A checksum is not enough: damage can hide an entry, or uncover an older one. The EVM would read a hidden slot as zero.
+ * Reads the EVM state (accounts, storage slots and code) from a validator's key-value store. Each account and slot is verified against the
+ * Merkle tries, whose nodes are verified by their hashes. A checksum is not enough, because damage can hide an entry or uncover an older
+ * one. For example, the EVM would read a hidden slot as zero.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { isAppError } from '../../base/app-error.ts';
@@ -12,10 +13,10 @@ import { accountKey, blockKey, codeKey, type LedgerStore, slotKey } from '../../
 import type { Keccak256, MerklePatriciaTrie } from '../../ledger/merkle-patricia-trie.ts';
 import { TrieState } from '../../ledger/state-proof.ts';
 
-/** The state only reads the store. The ledger writes it. */
+/** Read-only access to the store. Only the ledger writes to the store. */
 export type StateStore = Pick<LedgerStore, 'get'>;
 
-/** The tries of the last adopted block. */
+/** The Merkle tries of the last block that the ledger has applied in memory. */
 interface Tries {
   root(): Hex;
   accounts(): MerklePatriciaTrie;
@@ -67,8 +68,8 @@ export class StoredState implements StateSource {
   }
 
   /**
-   * The store shows a block a moment before the ledger adopts it, and a read in between does not match the tries.
-   * Returns the state of that block if this explains `error`, and throws otherwise.
+   * Handles a read that did not match the tries. A new block is in the store a moment before the ledger applies it in memory, and a read in
+   * between looks like damage. If the store is one block ahead, this method returns that block's state. Otherwise it rethrows `error`.
    */
   #nextState(error: unknown): TrieState {
     if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;

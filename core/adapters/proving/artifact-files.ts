@@ -1,4 +1,7 @@
-/** Describes the files that a proof needs. */
+/**
+ * Types for the files ("artifacts") that are needed to create a zero-knowledge proof.
+ * Each file comes with its size and hash, so that a reader can detect damage.
+ */
 import type { Hex } from '../../base/bytes.ts';
 
 export interface ArtifactFile {

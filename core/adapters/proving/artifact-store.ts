@@ -1,5 +1,6 @@
 /**
- * Caches circuits and proving keys, each named by its SHA-256. All profiles of one user share the same cache folder.
+ * Caches the files that zero-knowledge proofs need: compiled circuits and proving keys, each named by its SHA-256.
+ * All profiles of one user share the same cache folder.
  * The store downloads a missing file from the network's services, and keeps the file only if it has the expected hash.
  */
 

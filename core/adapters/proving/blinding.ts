@@ -1,4 +1,7 @@
-/** Keeps proofs zero-knowledge even if someone crafted the proving key to leak data (docs/spec/proving.md, "Hostile keys"). */
+/**
+ * Keeps a Groth16 proof zero-knowledge even if someone crafted the proving key to leak the private inputs (the witness).
+ * To this end, the prover checks the points of each proof, and re-randomises them (docs/spec/proving.md, "Hostile keys").
+ */
 import { randomBytes } from 'node:crypto';
 import type { Coordinates, Curve, Group } from 'ffjavascript';
 import type { Groth16Proof } from '../../proofs/proof.ts';

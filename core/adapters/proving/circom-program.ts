@@ -1,6 +1,7 @@
 /**
- * Calls a program that circom 2 has compiled (circuit.wasm). It passes field elements through a buffer in the program's memory.
- * The library circom_runtime makes nine calls for each value of the witness, which adds a fifth to the time of the calculation.
+ * Computes the witness of a zero-knowledge proof, which is the value of every signal in the circuit.
+ * We call the program that circom 2 has compiled (circuit.wasm) directly, and pass field elements through a buffer in its memory.
+ * We avoid the library circom_runtime, because it makes nine calls for each value, which adds a fifth to the time.
  */
 import { FIELD_ORDER } from '../../dataset/constants.ts';
 import { FIELD_WORDS } from '../../dataset/field.ts';
@@ -10,17 +11,17 @@ const FIELD_BYTES = 4 * FIELD_WORDS;
 /** The letters "wtns" as a little-endian word. */
 const MAGIC = 0x736e7477;
 
-/** A program's exports. It knows each input signal by the two halves of its name's hash. */
+/** The exports of circuit.wasm. `high` and `low` identify an input signal: they are the two halves of the hash of its name. */
 export interface CircomProgram {
   readonly memory: WebAssembly.Memory;
   init(sanityCheck: 0): void;
   getSharedRWMemoryStart(): number;
   getInputSize(): number;
   getInputSignalSize(high: number, low: number): number;
-  /** Takes the value from the buffer. The call for the last value computes the witness. */
+  /** Sets one input to the value in the shared buffer. Setting the last input computes the witness. */
   setInputSignal(high: number, low: number, index: number): void;
   getWitnessSize(): number;
-  /** These two functions put a value into the buffer. */
+  /** This function and the next return their value in the shared buffer. */
   getWitness(index: number): void;
   getRawPrime(): void;
 }
@@ -33,7 +34,8 @@ export function runProgram(program: CircomProgram, inputs: unknown): Uint8Array 
   const buffer = new Uint32Array(program.memory.buffer, program.getSharedRWMemoryStart(), FIELD_WORDS);
   const words = new Uint32Array(WITNESS_HEADER_BYTES / 4 + count * FIELD_WORDS);
   program.getRawPrime();
-  // Version 2 has two sections, each with its number and a length of 64 bits: the field and the count, then the values.
+  // Write the header of the format "wtns", version 2. Each of its two sections starts with its number and a 64-bit length.
+  // The first holds the field's prime and the number of values, and the second holds the values.
   words.set([MAGIC, 2, 2, ...[1, FIELD_BYTES + 8, 0, FIELD_BYTES, ...buffer, count], ...[2, count * FIELD_BYTES, 0]]);
   for (let index = 0, at = WITNESS_HEADER_BYTES / 4; index < count; index++) {
     program.getWitness(index);

@@ -1,6 +1,7 @@
 /**
- * Implements the Poseidon hash with circuits/groth16/poseidon.wasm (docs/spec/proving.md, "Hashing").
- * The calling thread computes single hashes. Worker threads share its memory, and compute the roots of many trees.
+ * Implements Poseidon, the hash that the zero-knowledge circuits use, with circuits/groth16/poseidon.wasm (docs/spec/proving.md,
+ * "Hashing"). Single hashes are computed in the calling thread. The roots of many Merkle trees are computed by worker threads, which share
+ * the module's memory. A "job" is an area of that memory with the leaves to hash and room for the roots.
  */
 import { availableParallelism } from 'node:os';
 import { assert } from '../../base/assert.ts';
@@ -42,10 +43,13 @@ export function startPoseidon(name: 'poseidon' | 'poseidon-plain'): FieldHash | 
 
 class Poseidon implements FieldHash {
   readonly #program: WasmProgram<PoseidonExports>;
-  /** The numbers of inputs whose constants are in the memory. They are derived at first use. */
+  /**
+   * Poseidon needs different constants for each number of inputs.
+   * This set has the numbers whose constants have been derived, which happens at first use.
+   */
   readonly #prepared = new Set<number>();
   readonly #mutex = createQueue();
-  /** The job of the calling thread. */
+  /** The address of the job that the calling thread uses for single hashes. */
   readonly #ownJob: number;
   /** The start of the memory that holds the jobs and stacks of the worker threads. */
   readonly #threadMemory: number;

@@ -1,6 +1,7 @@
 /**
- * Computes witnesses, makes proofs and verifies them, all in a separate process.
+ * Computes witnesses (the values of all signals in a circuit), makes zero-knowledge proofs and verifies them, all in a separate process.
  * The command line starts that process as a child (prover-process.ts), and the desktop app runs it as a service.
+ * There are two proof engines: our fast WebAssembly prover, and snarkjs as the fallback.
  * Invariant: a proof is returned only after it has been re-randomised, and verified against the public signals in the job.
  */
 
@@ -47,7 +48,7 @@ export type ProofResponse =
   | { readonly kind: 'no-memory' }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** A witness, during its turn at the prover. After `endTurn`, the next proof may begin. */
+/** Exclusive use of the proof engine for one witness. Calling `endTurn` lets the next proof begin. */
 interface Turn {
   readonly witness: Uint8Array;
   endTurn(): void;
@@ -145,7 +146,7 @@ export class ProofJobs {
   async #verifiedProof(engine: ProofEngine, { provingKey, publicSignals }: ProveJob, { witness, endTurn }: Turn, signal: AbortSignal) {
     const limit = new AwakeLimit(PROOF_SECONDS_MAX);
     try {
-      // A proof by snarkjs replaces the curve engine that a verification uses.
+      // Wait for running verifications, because proving with snarkjs replaces the global curve engine that they use.
       if (engine === this.#snarkjs) await this.#verifying.idle();
       await engine.load(provingKey);
       if (this.#verifyingKey?.sha256 !== provingKey.sha256) {
@@ -161,7 +162,8 @@ export class ProofJobs {
       const proof = await this.#verifying(async () => {
         if (engine !== this.#snarkjs) endTurn();
         await pause();
-        // Both engines blind with what they read from the key. Blinding again here keeps the data hidden, whatever a key does to them.
+        // Both engines blind the proof with values from the proving key.
+        // We blind it again, so that the data stays hidden even if a malicious key has defeated the engine's blinding.
         const blinded = rerandomised(curve, key, made);
         if (!hidesWitness(curve, key, blinded)) throw new BadProofError('the proving key would not hide the data');
         if (!(await verifyProof(key, publicSignals, blinded))) throw new BadProofError('the proof does not verify');

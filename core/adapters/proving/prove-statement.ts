@@ -1,4 +1,7 @@
-/** Proves a statement that a workflow has stored. */
+/**
+ * Creates the zero-knowledge proof for a statement that a workflow, such as making an offer, has stored.
+ * The result has the layout that the contracts expect, and can be saved as JSON.
+ */
 import { contractProof, type ProofOptions, type ProvedStatement, type Prover, type Statement } from '../../proofs/proof.ts';
 
 /** Returns the proof and its public signals, with all integers as decimal strings. @throws the errors of `Prover.prove` */

@@ -1,4 +1,7 @@
-/** The entry point of the child process that prover.ts starts. The child exits when its parent exits. */
+/**
+ * The entry point of the child process that makes and verifies zero-knowledge proofs. prover.ts starts it, and sends it jobs over IPC.
+ * The child exits when its parent exits.
+ */
 import { flushCompileCache } from 'node:module';
 import { type ProofJob, ProofJobs, type ProofResponse } from './proof-jobs.ts';
 

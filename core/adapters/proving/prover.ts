@@ -104,7 +104,7 @@ class ChildRunner implements JobRunner {
     }
   }
 
-  /** Neither an idle child nor its timer prevents the program from exiting. */
+  /** Starts the timer that ends an idle child. Neither the child nor the timer prevents the program from exiting. */
   #rest(child: ChildProcess): void {
     child.channel?.unref();
     clearTimeout(this.#idle);
@@ -146,7 +146,7 @@ class ChildRunner implements JobRunner {
     child.on('message', ({ id, answer }: ProverResponse) => this.#waiting.get(id)?.resolve(answer));
     child.on('error', (error) => this.#fail(crashed(verbatim(error.message), error)));
     child.on('exit', (code, killedBy) => {
-      // The pending jobs belong to the next child if this one was ended as idle.
+      // If this child was ended for being idle, any pending jobs belong to its successor, and must not fail.
       if (this.#child !== child) return;
       this.#child = undefined;
       this.#fail(crashed(say`it ended with ${killedBy ?? say`code ${code ?? 0}`}${stderr === '' ? '' : `: ${stderr}`}`));

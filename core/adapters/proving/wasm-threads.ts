@@ -32,7 +32,7 @@ export interface ThreadWork {
 }
 
 /**
- * Returns undefined if the JavaScript runtime or the processor cannot run the module.
+ * Compiles and instantiates the named module. Returns undefined if the JavaScript runtime or the processor cannot run it.
  * @throws RangeError if memory runs out
  */
 export function startModule<Exports>(name: string): WasmProgram<Exports> | undefined {

@@ -1,7 +1,7 @@
 /**
- * Computes witnesses with a circuit's program (circuit.wasm).
- * Invariant: a program is compiled only if its bytes have a released hash.
+ * Computes the witness of a zero-knowledge proof (the values of all signals in a circuit) with the circuit's program, circuit.wasm.
  * The most recently used program is cached, because compiling it takes as long as computing two witnesses.
+ * Invariant: a program is compiled only if its hash is that of a program released with Vouchsafe.
  */
 
 import { setFlagsFromString } from 'node:v8';

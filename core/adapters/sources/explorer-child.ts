@@ -1,4 +1,7 @@
-/** Starts a source's process without a journal, and asks it about a machine (exploring.ts). The process gets no key of the home. */
+/**
+ * Lets the user browse a machine's values, for example before choosing which to record. The connection runs in a child process
+ * (exploring.ts), and this class sends it requests over IPC. The child stores no readings, and gets none of the keys that encrypt the home.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
@@ -7,7 +10,9 @@ import { setResponseTimeout } from '../system/timeout.ts';
 import type { ExploringSteps, Question, Reply } from './exploring.ts';
 import { errorOf } from './source-fault.ts';
 
-/** The kinds have shorter timeouts of their own, which name the failed step. This one ends a process that hangs. */
+/**
+ * This timeout ends a process that hangs. The MQTT and OPC UA code have shorter timeouts of their own, whose errors name the failed step.
+ */
 const RESPONSE_TIMEOUT_MS = 120_000;
 const CLOSE_MS = 2000;
 
@@ -34,7 +39,10 @@ export class ExplorerChild {
     });
   }
 
-  /** @throws the step's AppError, or `CONNECTION_FAILED` */
+  /**
+   * Runs one step, such as `open` or `browse`, in the child process, and returns its result.
+   * @throws the step's AppError, or `CONNECTION_FAILED`
+   */
   async ask<Step extends keyof ExploringSteps>(
     step: Step,
     ...values: Parameters<ExploringSteps[Step]>
@@ -44,7 +52,7 @@ export class ExplorerChild {
     const timer = setResponseTimeout(() => this.#kill('timeout'), RESPONSE_TIMEOUT_MS);
     const reply = await new Promise<Reply>((resolve) => {
       this.#waiting.set(question.id, resolve);
-      // If sending fails, the process has ended, and `close` follows.
+      // An error in sending can be ignored: the process has ended, and its `close` event fails the request.
       void this.#ready.promise.then(() => this.#child.send(question, () => undefined));
     });
     clearTimeout(timer);
@@ -54,7 +62,7 @@ export class ExplorerChild {
     return reply.value as Awaited<ReturnType<ExploringSteps[Step]>>;
   }
 
-  /** Logs out first, because a small controller has only a few sessions. */
+  /** Ends the process. It logs out of the machine first, because a small controller allows only a few sessions. */
   async close(): Promise<void> {
     const timer = setTimeout(() => this.#kill('closed'), CLOSE_MS);
     if (this.#isOpen) await this.ask('close').catch(() => undefined); // the machine ends a lost session by itself

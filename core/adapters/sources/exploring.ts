@@ -1,4 +1,7 @@
-/** What a source's process does if it has no journal: it answers the questions of explorer-child.ts about one machine. */
+/**
+ * Runs in a child process while the user browses a machine's values. It holds one connection to the machine, and handles the requests of
+ * explorer-child.ts, each of which names one of the `steps` below. No readings are stored.
+ */
 
 import { assert } from '../../base/assert.ts';
 import type { Rule } from '../../dataset/readings/machine-readings.ts';

@@ -1,9 +1,13 @@
-/** Holds the processes of a home's sources while its program is reopened. They stay connected, and go on writing their journals. */
+/**
+ * Keeps sources running while a member's program closes and reopens. A source is a child process that records a machine's readings in a
+ * journal on disk. The closing program hands its sources to `keep`, and the next one takes them over with `adopt`. In between, they stay
+ * connected and continue to record.
+ */
 import type { SourceChild, SourceWatch } from './source-child.ts';
 
 interface Kept {
   readonly child: SourceChild;
-  /** What the process wants remembered, if that is not saved yet. */
+  /** Settings that the process has asked the program to save, and that are not saved yet. */
   pinned: unknown;
   hasNewProblems: boolean;
 }
@@ -17,7 +21,7 @@ export class KeptSources {
     if (this.#isClosed || child.isStopped) return child.stop();
     const kept: Kept = { child, pinned, hasNewProblems };
     this.#kept.set(id, kept);
-    // The next program reads arrivals from the journal, and the state from `child`.
+    // These two events can be dropped, because the next program reads new readings from the journal, and the state from `child`.
     child.watch = {
       onArrival: () => undefined,
       onChange: () => undefined,

@@ -1,11 +1,14 @@
-/** The table of all kinds of source. A new kind is one folder, whose source.ts exports a `SourceKind`, and one row here. */
+/**
+ * Lists all kinds of source, which are the ways to collect readings: InfluxDB writes, a folder, MQTT and OPC UA. A source's address selects
+ * its kind, whose code is loaded on demand. To add a kind, create a folder whose source.ts exports a `SourceKind`, and add a row here.
+ */
 
 import { isAbsolute } from 'node:path';
 import type { SourceKind } from './source-kind.ts';
 
 interface Row {
   readonly address: { test(address: string): boolean };
-  /** While the usual interval is unknown, a source that brings nothing for this long is silent. */
+  /** A source is reported as silent after this long without readings, as long as its usual interval is unknown. */
   readonly silentMinutes: number;
   readonly load: () => Promise<{ readonly source: SourceKind }>;
 }

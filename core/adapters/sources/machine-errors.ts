@@ -1,4 +1,7 @@
-/** The errors of connecting to a machine. Each names its step, and says what to ask the plant's administrator for. */
+/**
+ * Builds the errors for a failed connection to a machine's MQTT broker or OPC UA server.
+ * Each error's code identifies the step that failed, and its remedy says what to ask the plant's administrator for.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -24,7 +27,7 @@ export function failedStep(error: unknown): ConnectionStep | undefined {
   return (Object.keys(codes) as ConnectionStep[]).find((step) => isAppError(error, codes[step]));
 }
 
-/** `certificate` is in DER or PEM. */
+/** Returns the details of a certificate that the user sees. `certificate` is in DER or PEM. */
 export function certificateViewOf(certificate: Uint8Array | string): CertificateView {
   const { fingerprint256, subject = '', issuer = '', validFromDate, validToDate } = new X509Certificate(certificate);
   const oneLine = (name: string) => name.replaceAll('\n', ', ').slice(0, 500);
@@ -37,7 +40,10 @@ export function certificateViewOf(certificate: Uint8Array | string): Certificate
   };
 }
 
-/** The error's data is the certificate's view, so that the user can confirm it. `confirmed` is the fingerprint that was expected. */
+/**
+ * Returns the error for an untrusted server certificate. Its data describes the certificate, so that the user can confirm it.
+ * `confirmed` is the fingerprint that was expected.
+ */
 export function certificateUnconfirmed(certificate: Uint8Array, confirmed: string | undefined): AppError {
   const what =
     confirmed === undefined

@@ -1,4 +1,7 @@
-/** What a source remembers about each ticked variable, because a server may renumber its nodes (docs/spec/opcua.md). */
+/**
+ * The schema of a *pin*, which an OPC UA source stores for each variable that the owner has selected.
+ * A server may renumber its nodes, so the pin records the variable's browse path, by which the source finds it again (docs/spec/opcua.md).
+ */
 
 import { z } from 'zod';
 import { itemId, machineChoice } from '../../operations/machines.ts';
@@ -9,7 +12,7 @@ export const pin = z.strictObject({
   path: z.array(z.string().max(512)).max(32),
   /** No other variable had this path, so the path alone can find it. */
   isUnique: z.boolean(),
-  /** The variable is missing, and its node has another path. */
+  /** Set if the variable cannot be found, and its former node now has another path. */
   isDisplaced: z.boolean().optional(),
   series: z.strictObject({ name: z.string().max(300), origin: itemId }).optional(),
   /** When the source last found that the node had changed. */
@@ -17,7 +20,7 @@ export const pin = z.strictObject({
 });
 export type Pin = z.infer<typeof pin>;
 
-/** The only settings that a source's process may change. */
+/** The only settings that a source's child process may change. `picks` are the selected variables. */
 export const pinnedChoice = z.strictObject({
   picks: machineChoice.shape.picks.unwrap().min(1),
   pins: z.array(pin).max(10_000),

@@ -1,11 +1,11 @@
-/** How long a source waits before it connects to its machine again. */
+/** Computes the exponential backoff with which a source reconnects to its MQTT broker or OPC UA server after a failure. */
 import { failedStep } from './machine-errors.ts';
 
 const MINUTE_MS = 60_000;
 
 /**
- * Doubles the last pause, or starts again if the attempt lasted a minute.
- * A refused login is repeated slowly, because many servers lock an account after a few of them.
+ * Returns the next pause. It is twice the last one, or the minimum if the attempt lasted over a minute.
+ * A refused login gets longer pauses, because many servers lock an account after a few failures.
  */
 export function pauseAfter(reason: unknown, lastMs: number, lastedMs: number, longestMs = MINUTE_MS): number {
   const [leastMs, mostMs] = failedStep(reason) === 'password' ? [MINUTE_MS, 15 * MINUTE_MS] : [500, longestMs];

@@ -1,4 +1,8 @@
-/** Keeps the process of one source running (source-process.ts). After a failure, it starts the process again with a growing pause. */
+/**
+ * Supervises the child process of one source, which records the readings of a machine or folder (source-process.ts).
+ * This class sends the child its configuration (an "order"), and tracks the state that the child reports.
+ * After a failure, it restarts the child with a growing pause.
+ */
 
 import type { ChildProcess } from 'node:child_process';
 import type { AppError } from '../../base/app-error.ts';
@@ -26,7 +30,10 @@ export class SourceChild {
   #order: SourceOrder;
   #child: ChildProcess | null = null;
   #isReady = false;
-  /** For each order that is not yet answered, those who wait for it. Before the process is ready, all wait for its first order. */
+  /**
+   * For each order that the child has not acknowledged yet, the callers that wait for it.
+   * Until the child is ready, all callers wait for its first order.
+   */
   #waiting: (() => void)[][] = [];
   #exited = Promise.resolve();
   readonly #restarter = new Restarter(systemTimers, () => this.#start());
@@ -37,7 +44,7 @@ export class SourceChild {
     this.#start();
   }
 
-  /** Resolves when the process follows this order, or has ended. A new process always gets the latest order. */
+  /** Sends a new configuration. Resolves when the child has applied it, or has ended. A restarted child always gets the latest one. */
   update(order = this.#order): Promise<void> {
     this.#order = order;
     if (this.#child === null) return Promise.resolve();

@@ -1,11 +1,16 @@
-/** Carries an error from a source's process to its parent. */
+/**
+ * Serialises errors for IPC. A source, which records a machine's readings, runs in a child process.
+ * `faultOf` converts an error there into plain data, and `errorOf` turns that data into an AppError in the parent.
+ */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
 export type SourceFault = Pick<AppError, 'code' | 'sentences' | 'data'> | { readonly fault: string };
 
-/** A library's error may quote what it was given, so a text with the password or a private key stays behind. */
+/**
+ * Converts an error for sending. A library's error may quote its input, so a text that contains the password or a private key is dropped.
+ */
 export function faultOf(error: unknown, password?: string): SourceFault {
   if (isAppError(error)) return { code: error.code, sentences: error.sentences, data: error.data };
   const text = String(error);

@@ -1,4 +1,8 @@
-/** What a kind of source must provide, and what it gets. kinds.ts lists the kinds. */
+/**
+ * The interface that each kind of source implements, such as MQTT, OPC UA or a folder (see kinds.ts).
+ * A source runs in its own child process, and writes readings to its journal, a store on disk.
+ * A kind provides a `SourceKind`, and receives a `SourceContext` when it starts.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
@@ -23,7 +27,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** How to reach a machine. Here the files' content replaces their paths. */
+/** How to reach a machine and log in. Certificates and keys are given by their content, and not by their paths. */
 export interface MachineTarget extends Readonly<MachineAccess> {
   readonly address: string;
   readonly timeField?: string | undefined;
@@ -37,7 +41,7 @@ export interface MachineSettings extends MachineTarget {
   /** 16 hexadecimal digits that stay the same for the source's life. */
   readonly id: string;
   readonly picks: readonly string[];
-  /** Of several pins for one pick, the last counts. */
+  /** The pins say where each selected OPC UA variable (each pick) was last found. If a pick has several pins, the last one counts. */
   readonly pins?: readonly Pin[] | undefined;
   readonly historyFromMs?: number | undefined;
   readonly rebirth?: boolean | undefined;
@@ -45,13 +49,13 @@ export interface MachineSettings extends MachineTarget {
   readonly continued?: readonly { readonly series: string; readonly from: string }[] | undefined;
 }
 
-/** An open connection for looking around. It stores nothing, and leaves no session at the machine. */
+/** An open connection through which the user browses a machine's values. It stores nothing, and leaves no session at the machine. */
 export interface Explorer {
   readonly isEncrypted: boolean;
   /** `note` says so if the list is incomplete. @throws AppError `MACHINE_*` if the connection is lost */
   browse(parent: string | null, asked: SearchRequest): Promise<Page<MachineItemView> & { readonly note: LocalizedText | null }>;
   watch(ids: readonly string[]): Promise<LiveValueView[]>;
-  /** `id` is a topic, a series or a variable. */
+  /** Shows how `rules` would decode the recent values of a topic, a series or a variable. */
   preview?(id: string, rules: readonly Rule[]): Promise<PreviewView>;
   /** Returns one pin for each id, in order. */
   pin?(ids: readonly string[]): Promise<Pin[]>;
@@ -63,21 +67,21 @@ export interface SourceSettings extends SourceAddress {
   readonly machine?: MachineSettings | undefined;
   /** The SHA-256 of the token that writers must show, in hex. */
   readonly tokenHash: string | null;
-  /** A listener's rules. */
+  /** The quality rules of a source that listens for InfluxDB writes. */
   readonly rules?: readonly Rule[] | undefined;
   readonly presets: readonly Preset[];
-  /** The preset for all files. Without it, a file's column names choose the preset. */
+  /** The name of the preset (saved import settings) for all files of a folder. Without it, a file's column names choose the preset. */
   readonly preset?: string | undefined;
 }
 
 export interface SourceContext {
   readonly place: JournalPlace;
   readonly journal: JournalWriter;
-  /** The token and the presets can change while the source runs. */
+  /** Returns the current settings. The token and the presets can change while the source runs. */
   settings(): SourceSettings;
-  /** Shows the user what keeps readings from arriving. Null means that nothing does. */
+  /** Shows the user the error that prevents readings from arriving. Null clears the error. */
   report(blockingError: unknown): void;
-  /** Shows the user what the machine has granted. It replaces the earlier facts. */
+  /** Shows the user notes about the source, such as the sampling rate that the machine has granted. They replace the earlier notes. */
   inform?(facts: readonly LocalizedText[]): void;
   /** Stores these settings, without a restart. */
   remember?(choice: PinnedChoice): void;
@@ -86,18 +90,23 @@ export interface SourceContext {
 export interface SourceKind {
   readonly hasToken?: true;
   readonly usesPresets?: true;
-  /** The machine cannot list its values. They appear with their first messages. */
+  /** Set if the machine cannot list its values, so that each value appears only with its first message. */
   readonly discoversByListening?: true;
-  /** Set if a login is either a name or a certificate. This text refuses both at once. */
+  /** Set if a login can use a user name or a certificate, but not both. The value is the error text for giving both. */
   readonly singleLogin?: LocalizedText;
   checkChoice?(choice: Pick<MachineSettings, 'picks' | 'timeField' | 'historyFromMs' | 'rules' | 'rebirth' | 'clientId' | 'alpn'>): void;
   /** Checks a new source in the member's process, and returns the address to store. It must not load heavy libraries. */
   check(given: SourceAddress): Promise<string>;
-  /** Runs in the source's own process. Resolves when the source works; it then goes on until the process ends. */
+  /**
+   * Starts recording, in the source's own process. Resolves once the source is running, and the recording continues until the process ends.
+   */
   start(context: SourceContext): Promise<void>;
-  /** Only a kind that connects to a machine has it. Runs in a process that has no journal. @throws AppError of machine-errors.ts */
+  /**
+   * Opens a connection for browsing, in a process without a journal. Only the kinds that connect to a machine have this method.
+   * @throws AppError of machine-errors.ts
+   */
   explore?(target: MachineTarget): Promise<Explorer>;
-  /** Runs in a source's process, once for each home. */
+  /** Creates the client certificate by which machines recognise this home. Runs in a source's process, once for each home. */
   makeOwnCertificate?(): Promise<KeyPair>;
 }
 

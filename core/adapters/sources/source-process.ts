@@ -1,7 +1,8 @@
 /**
- * The entry point of a source's process, which source-child.ts starts. It parses what machines send, and writes the journal.
- * A process that explorer-child.ts starts has no journal, and only looks around in a machine.
- * Invariant: it gets no secrets but the key of this journal and the login at this machine. It exits when its parent exits.
+ * The entry point of a source's child process, which source-child.ts starts.
+ * The process parses what a machine sends, and writes the readings to the source's journal, an encrypted store on disk.
+ * If explorer-child.ts starts it, the process has no journal, and only browses a machine's values.
+ * Invariant: the process gets no secrets except this journal's key and the login for this machine. It exits when its parent exits.
  */
 
 import { mkdir } from 'node:fs/promises';
@@ -24,7 +25,7 @@ import type { PinnedChoice } from './pins.ts';
 import { faultOf, type SourceFault } from './source-fault.ts';
 import type { SourceSettings } from './source-kind.ts';
 
-/** The first order starts the source. Later ones change its retention and settings. */
+/** The configuration that the parent sends. The first order starts the source, and later ones change its retention and settings. */
 export interface SourceOrder {
   readonly kind: SourceKindName;
   readonly place: JournalPlace;
@@ -33,7 +34,7 @@ export interface SourceOrder {
   readonly settings: SourceSettings;
 }
 
-/** `obeyed` answers each order, in turn. */
+/** A message to the parent. `obeyed` acknowledges the oldest unacknowledged order, and `arrived` reports new readings. */
 export type SourceNews =
   | 'ready'
   | 'obeyed'
@@ -46,7 +47,10 @@ export type SourceNews =
 const NEWS_MS = 1000;
 const FACTS_MAX = 20;
 const TIDY_MS = 60_000;
-/** By this time a source has connected. A quiet one would keep the garbage of its start for long. */
+/**
+ * We force a garbage collection after this time, when the source has connected.
+ * A quiet source would otherwise keep its start-up garbage for long.
+ */
 const SETTLED_MS = 10_000;
 
 let order: SourceOrder;
@@ -69,7 +73,7 @@ function report(from: keyof typeof blockingErrors, error: unknown): void {
   notified = JSON.stringify(obstacle);
 }
 
-/** Returns a function that sends the news at once, but not more often than every {@link NEWS_MS}. */
+/** Returns a function that sends the message at once, but not more often than every {@link NOTIFY_INTERVAL_MS}. */
 function throttled(news: SourceNews): () => void {
   let state: 'idle' | 'notified' | 'due' = 'idle';
   const notify = () => {
@@ -90,7 +94,7 @@ function throttled(news: SourceNews): () => void {
 
 async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   await writing(place.folder, () => mkdir(place.folder, { recursive: true, mode: 0o700 }));
-  // The process of a killed parent may still be writing.
+  // Wait for the lock, because the child of a killed parent may still be writing this journal.
   const isInUse = (error: unknown) => isAppError(error, 'HOME_IN_USE');
   held.push(await retry(async () => lockHome(place.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
   const journal = new JournalWriter(place, order.retention);
@@ -102,7 +106,8 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
     report('journal', null);
     arrived();
   };
-  // The member's program saves the readings of the clock, in the home above the journals.
+  // Old readings are deleted by age, so ignore jumps of the clock.
+  // The member's program records the clock's state in the home, two folders above the journal.
   const watch = new ClockWatch(dirname(dirname(place.folder)), systemClock);
   const tidy = () => {
     try {
@@ -141,9 +146,9 @@ process.on('message', async (next: SourceOrder | Question) => {
     send({ obstacle: faultOf(error, next.settings.machine?.password) }, () => process.exit(1));
   }
 });
-// Ctrl-C and systemd send their signals to the parent too, which then ends this process.
+// Ignore these signals. Ctrl-C and systemd send them to the parent too, which then ends this process.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
-// In the packaged app this is a main process of Electron, which would go on after a library's uncaught error.
+// Exit explicitly, because in the packaged app this is a main process of Electron, which would keep running after an uncaught error.
 for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, () => process.exit(1));
 process.on('disconnect', () => process.exit(0));
 // The parent may have exited while this process loaded its modules.

@@ -101,7 +101,7 @@ export async function replacing<T>(path: string, write: (partialPath: string) =>
 }
 
 /**
- * Returns the place that a symbolic link points to, even if nothing exists there yet. Returns other paths unchanged.
+ * Returns the path that a symbolic link points to, even if nothing exists there yet. Returns other paths unchanged.
  * A rename onto the link itself would replace the link, and leave the real file as it was.
  */
 export async function behindLinks(path: string): Promise<string> {
@@ -111,7 +111,7 @@ export async function behindLinks(path: string): Promise<string> {
     // `stat` refuses a loop of links. It also refuses a link that the system forbids to follow, such as another user's link in /tmp.
     await stat(path).catch(unlessMissing);
     const written = await readlink(path);
-    // `join` would remove a `..` that follows a linked folder, and so name another place than the system does.
+    // Avoid `join` here. It would remove a `..` that follows a linked folder, and so resolve the path differently from the system.
     const next = isAbsolute(written) ? written : `${dirname(path)}${sep}${written}`;
     return join(await realpath(dirname(next)), basename(next));
   }).then(behindLinks);
@@ -185,7 +185,8 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
       await file.write(bytes);
       return await file.commit();
     } catch (error) {
-      // A starting service clears the partial files in its home, also one that a command or the node's manager is writing.
+      // Try again if our partial file has vanished.
+      // A starting service deletes all partial files in its home, even one that another process is writing.
       const wasCleared = error instanceof AppError && error.data.reason === 'ENOENT';
       if (!wasCleared || attempt === WRITE_ATTEMPTS) throw error;
     } finally {

@@ -1,6 +1,7 @@
 /**
- * Remembers the clock's last reading in a home, and knows how far the clock has jumped since (docs/spec/clocks.md).
- * The file is not sealed, so a command can confirm the time while a service holds the home.
+ * Detects forward jumps of the system clock, so that a wrong date does not cause data to be deleted as too old (docs/spec/clocks.md). It
+ * saves the wall clock and the uptime in a file in the home, and compares later readings with them. A jump is distrusted until it is
+ * confirmed. The file is not encrypted, so a command can confirm the time while a service has the home open.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +29,7 @@ export class ClockWatch {
   #state: ClockState;
   #saved: ClockState | undefined;
 
-  /** @param knownMs a time that the home has seen. It stands in for a missing or damaged reading. */
+  /** @param knownMs a time at which the home is known to have been in use. It replaces the saved reading if that is missing or damaged. */
   constructor(home: string, clock: Clock, knownMs = clock.nowMs()) {
     this.#path = join(home, clockFile);
     this.#clock = clock;
@@ -38,7 +39,7 @@ export class ClockWatch {
     this.#state = this.#saved ?? { version: 1, reading: now, jumpedMs, confirmedAtMs: null };
   }
 
-  /** Whether the home's program has seen a jump. A home that merely lies unused has not. */
+  /** Whether the file records a jump that a running program has detected. This is false for a home that was merely unused for long. */
   get hasSavedJump(): boolean {
     return (this.#saved?.jumpedMs ?? 0) > 0;
   }
@@ -58,12 +59,18 @@ export class ClockWatch {
     return this.#clock.nowMs() - this.jumpedMs();
   }
 
-  /** Limits a time of the chain during a jump, because the validators may share this computer's clock. */
+  /**
+   * Caps a blockchain timestamp at the trusted time while a jump is unconfirmed, because the validators may share this computer's wrong
+   * clock.
+   */
   trustedSeconds(chainSeconds: bigint): bigint {
     return this.jumpedMs() === 0 ? chainSeconds : BigInt(Math.min(Number(chainSeconds), Math.floor(this.trustedMs() / 1000)));
   }
 
-  /** Call it regularly. It writes hourly, after a restart, and when the jump changes. A full disk leaves the older reading. */
+  /**
+   * Saves the clock's reading, and should be called regularly. It writes only hourly, after a reboot, and when the jump changes.
+   * If the disk is full, the older reading stays.
+   */
   async save(): Promise<void> {
     if (this.#clock.uptimeMs === undefined) return;
     this.jumpedMs();
@@ -101,7 +108,7 @@ export class ClockWatch {
   }
 
   async #write(state: ClockState): Promise<void> {
-    // Others may read it, because root may confirm the time for a service that runs as another user.
+    // The file is readable by all users, because root may confirm the time for a service that runs as another user.
     await writeFileAtomically(this.#path, utf8(JSON.stringify(state)), 0o644);
     this.#saved = state;
   }

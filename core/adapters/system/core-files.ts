@@ -1,4 +1,7 @@
-/** Prevents Linux core dumps. Even a dump without memory has the processor's registers, which can still hold a key that was copied. */
+/**
+ * Prevents core dumps on Linux, so that a crash does not write secret keys to disk.
+ * Excluding the memory from a dump is not enough, because the processor's registers can still hold a key.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 
@@ -14,12 +17,15 @@ export function preventCoreFiles(): void {
   }
 }
 
-/** Protects the memory where the size limit cannot be set. The value is a bit mask of the memory types to dump. */
+/** Excludes all memory from dumps, in case the size limit cannot be set. The value is a bit mask of the memory types to dump. */
 function excludeMemory(): void {
   writeFileSync('/proc/self/coredump_filter', '0');
 }
 
-/** The kernel pipes a dump to a crash collector despite a limit of 0. A limit of one byte stops both pipes and files. */
+/**
+ * Limits dumps to one byte, which stops both dump files and pipes.
+ * With a limit of 0, the kernel would still pipe a dump to a crash collector.
+ */
 function limitSize(): void {
   if (/^Max core file size +1 /m.test(readFileSync('/proc/self/limits', 'utf8'))) return;
   // Node has no setrlimit.

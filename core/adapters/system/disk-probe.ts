@@ -1,16 +1,19 @@
-/** Finds out whether a folder takes a synced write. A quiet service writes nothing else, so it would not notice a failed disk. */
+/**
+ * Checks a service's disk by regularly writing and syncing a small file.
+ * An idle service writes nothing else, so it would not otherwise notice that its disk has failed.
+ */
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, steadyMs } from '../../base/ports.ts';
 import { partialSuffix, retryWhileHeld } from './atomic-file.ts';
 import { setResponseTimeout } from './timeout.ts';
 
-/** The pause between two writes, and also the time that one may take. A busy disk can need several seconds. */
+/** The interval between two probes, and also the timeout of each. A busy disk can need several seconds. */
 export const DISK_PROBE_MS = 15_000;
-/** A caller waits this long for a write, and then gets the outcome of the one before. */
+/** `check` waits at most this long for a probe, and then returns the previous probe's result. */
 const WAIT_MS = 500;
 
-/** Backups skip a partial file, and the next start removes one that a crash has left. */
+/** The file has the suffix of temporary files, so backups skip it, and the next start removes it after a crash. */
 const probeFile = `.disk-probe${partialSuffix}`;
 
 export class DiskProbe {
@@ -34,14 +37,14 @@ export class DiskProbe {
     return this.#failure === null;
   }
 
-  /** Begins a write if one is due. Call it at the service's start, and then regularly. */
+  /** Starts a probe if one is due, and returns whether the disk is writable. Call this when the service starts, and then regularly. */
   async check(): Promise<boolean> {
     if (!this.#isWriting && Math.abs(steadyMs(this.#clock) - this.#begunMs) >= DISK_PROBE_MS) this.#ready = this.#begin();
     await this.#ready;
     return this.hasWritten;
   }
 
-  /** A write that hangs holds a thread, so no other begins meanwhile. */
+  /** Starts one probe. No other starts until it has ended, even after its timeout, because a hanging write occupies a thread. */
   #begin(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const settle = (failure: string | null) => {

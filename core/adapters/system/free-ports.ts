@@ -51,7 +51,8 @@ export async function requireFreePorts(host: string, first: number, count: numbe
 }
 
 async function isFree(host: string, port: number): Promise<boolean> {
-  // On macOS and Windows, a program on the loopback address does not block the wildcard, but it takes the local clients.
+  // Check the loopback address too.
+  // On macOS and Windows, another program that listens there does not block the wildcard address, but would get our local clients.
   if (isWildcard(host) && !(await canListen('127.0.0.1', port))) return false;
   return canListen(await hostToBind(host, port), port);
 }

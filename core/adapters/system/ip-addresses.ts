@@ -1,4 +1,7 @@
-/** Lets one socket serve IPv6 and IPv4. */
+/**
+ * Helpers for servers that listen on IPv6 and IPv4 with one socket.
+ * They choose the address to bind, test whether a port is free, and normalise the addresses of clients.
+ */
 import { createServer, isIPv6, SocketAddress } from 'node:net';
 import { bareHost } from '../../base/hosts.ts';
 

@@ -28,7 +28,7 @@ export interface KeyedPath {
   readonly key: Hex | null;
   /** Earlier releases encrypt with AES-256-CTR, without a header or tags. Such files are only read. */
   readonly isCounterMode?: true;
-  /** Returns the stored bytes from another place, if the file is missing. */
+  /** Supplies the stored bytes from elsewhere if the file is missing. */
   readonly fallback?: () => Uint8Array | undefined;
 }
 
@@ -222,7 +222,7 @@ export class KeyedFile {
   /** Ends a new file, and waits until everything is on the disk. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
   async finish(): Promise<void> {
     this.finishTemporary();
-    // The system reports a lost write only to one flush.
+    // Check the result of every early flush, because the system reports a failed write to only one flush.
     for (const [flush] of await Promise.all(this.#flushes ?? []))
       if (flush?.status === 'rejected') throw writeFailure(this.#place.path, flush.reason);
     await writing(this.#place.path, () => this.#file.sync());

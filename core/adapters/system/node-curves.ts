@@ -1,4 +1,6 @@
-/** Implements the port for native signatures: Ed25519 with node:crypto, and secp256k1 with Bitcoin Core's libsecp256k1. */
+/**
+ * Plugs fast native code into the project's signature functions: Ed25519 from node:crypto, and secp256k1 from Bitcoin Core's libsecp256k1.
+ */
 import { randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { once } from '../../base/once.ts';
@@ -20,6 +22,7 @@ export function enableNativeCurves(): void {
 function loadSecp256k1(): NativeSecp256k1 | undefined {
   let library: typeof import('secp256k1');
   try {
+    // Load the native binding directly.
     // The package's main file would fall back to the library elliptic, which must not get our private keys.
     library = createRequire(import.meta.url)('secp256k1/bindings.js');
   } catch {

@@ -21,7 +21,10 @@ type OwnProgram = keyof typeof programs;
 
 /** The command-line switch that makes the app run without windows. */
 export const headlessSwitch = '--headless';
-/** Each of these words selects a program if it follows {@link headlessSwitch}. The app treats any other word as a `vouchsafe` command. */
+/**
+ * Each of these arguments selects a program if it follows {@link headlessSwitch}.
+ * The app treats any other argument as a `vouchsafe` command.
+ */
 export const programWords = {
   prover: 'prover-process',
   ceremony: 'ceremony-process',
@@ -67,9 +70,9 @@ export function startOwnProcess(
   // Without `--`, Electron on Windows exits silently if an argument follows a URL.
   const own = program === 'command-line' ? ['--', ...args] : [programWords[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
-  // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox. Turning it off is
-  // safe, because the sandbox applies only to web pages, and the child opens no web page.
-  // A source also does without the two processes from which Chromium would start others, because a plant runs many sources.
+  // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox.
+  // Turning it off is safe, because the sandbox applies only to web pages, and the child opens no web page.
+  // For a source, `--no-zygote` also saves Chromium's two helper processes, because a plant runs many sources.
   const unsandboxed = program === 'source' ? ['--no-sandbox', '--no-zygote'] : ['--no-sandbox'];
   if (executable) return spawn(executable, [...unsandboxed, headlessSwitch, ...own], { stdio, serialization });
   if (type !== 'browser') {

@@ -1,4 +1,7 @@
-/** Repeats a step with pauses: until it has a result, or until it stops failing. */
+/**
+ * Helpers for waiting and retrying, with optional backoff, time limit and cancellation.
+ * `poll` repeats a step until it returns a result, and `retry` repeats a step until it stops throwing.
+ */
 import type { Timers } from '../../base/ports.ts';
 import { systemTimers } from './system-clock.ts';
 
@@ -7,9 +10,9 @@ export interface Pace {
   readonly everyMs: number;
   /** If set, each pause is twice as long as the last one, up to this length. */
   readonly mostMs?: number;
-  /** No pause begins after this time. */
+  /** The time limit, counted from the first attempt. No further pause begins after it. */
   readonly forMs?: number;
-  /** Ends a pause, and the repetition with it, by throwing the signal's reason. */
+  /** Cancels the polling, even during a pause. The call then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly timers?: Timers | undefined;
 }

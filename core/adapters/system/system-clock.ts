@@ -1,4 +1,7 @@
-/** Implements the ports for time with the system clock. */
+/**
+ * Implements the interfaces `Clock` and `Timers` with the system's clock.
+ * Other code reads the time through these interfaces, so that tests can replace them.
+ */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import os from 'node:os';
@@ -11,7 +14,8 @@ export const systemClock: Clock = {
   nowMs: () => Date.now(),
   uptimeMs: () => os.uptime() * 1000,
   bootId() {
-    // Only Linux names its boots. Elsewhere, a new process may follow a restart of the computer.
+    // Only Linux has an id for each boot.
+    // Elsewhere, each process gets a random id, because the computer may have restarted since the last process ran.
     bootId ??= existsSync(bootIdFile) ? readFileSync(bootIdFile, 'utf8').trim() : randomUUID();
     return bootId;
   },

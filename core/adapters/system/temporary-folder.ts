@@ -1,8 +1,8 @@
-/** Chooses the place for large temporary files that belong to no home. */
+/** Chooses the folder for large temporary files that do not belong in a member's or service's own data folder. */
 import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 
-/** On Linux, /tmp is often memory, and /var/tmp is a disk. A folder that the user has chosen with TMPDIR stays in force. */
+/** Prefers /var/tmp, because on Linux /tmp is often kept in memory. A folder that the user has set with TMPDIR takes precedence. */
 export function largeTemporaryFolder(): string {
   if (process.env.TMPDIR || tmpdir() !== '/tmp') return tmpdir();
   try {

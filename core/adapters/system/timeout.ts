@@ -3,7 +3,7 @@
  * After such a stall, Node runs a plain timer before it reads the waiting response, and a healthy service would count as silent.
  */
 
-/** A stall of any length uses up only one step. */
+/** A timeout is counted in this many timer ticks, so a stall of any length uses up only one tick. */
 const STEPS = 10;
 
 /** Works like `setTimeout`, and `clearTimeout` cancels it. Its `refresh()` does not restart it. */

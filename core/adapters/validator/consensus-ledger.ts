@@ -1,7 +1,8 @@
 /**
- * Gives the consensus access to the ledger. Ledger operations run one at a time, in the order of the calls.
- * The result of executing a block is cached until the next commit, so the commit does not have to execute the block again.
- * Another validator that shares the ledger may commit a block first, also during an operation. The stored hash then decides.
+ * Lets the consensus build, execute and commit blocks in the ledger, the validator's copy of the blockchain. Operations run one at a time,
+ * in the order of the calls. The result of executing a block is cached, so the commit does not have to execute the block again.
+ * Several validators can share one ledger, so another one may commit a block first, even during an operation.
+ * We then only compare the block's hash with the stored one.
  */
 
 import { AppError } from '../../base/app-error.ts';
@@ -29,7 +30,7 @@ interface ConsensusLedgerOptions {
   readonly ledger: OrderedLedger;
   readonly blocks: ProposedBlocks;
   readonly keccak256: Keccak256;
-  /** Without it, the clock is trusted. */
+  /** Detects jumps of the local clock. Without this option, the clock is always trusted. */
   readonly time?: Pick<ValidatorClock, 'hasJumped' | 'onRefused' | 'onCommitted'>;
   /** Called when a proposed block is invalid. */
   readonly onInvalid: (block: ProposedBlock, reason: string) => void;
@@ -52,7 +53,10 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
   #height: number;
-  /** The build that waits for the clock's confirmation or a commit. Answering it with null would make the consensus ask again at once. */
+  /**
+   * A postponed request to build a block. It waits until a jump of the clock is confirmed, or until the next commit.
+   * Answering it with null would make the consensus ask again at once.
+   */
   #heldBuild: (() => void) | undefined;
 
   constructor(options: ConsensusLedgerOptions) {
@@ -60,7 +64,10 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     this.#height = this.#storedHeight;
   }
 
-  /** Leaves out the blocks that only other validators have committed. The runtime thus commits them too, which compares their hashes. */
+  /**
+   * The height that this validator has committed. It excludes blocks that only other validators have stored in a shared ledger.
+   * The consensus therefore commits those blocks too, which compares their hashes.
+   */
   get height(): number {
     return this.#height;
   }
@@ -70,7 +77,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   }
 
   get hasExecutable(): boolean {
-    // While the validator waits for its operator, transactions must not start one view change after another.
+    // Report no transactions while a jump of the clock awaits the operator's confirmation.
+    // They would otherwise cause one view change after another.
     return this.#options.ledger.hasExecutable() && !this.#isHeld;
   }
 
@@ -98,13 +106,13 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     this.#next(async () => {
       const block = await this.#build(place);
       const isOvertaken = this.#height < place.height && place.height <= this.#storedHeight;
-      // Ask after the block has got its time, because the clock can jump at any moment.
+      // Check the clock only after the block has its timestamp, because the clock can jump at any moment.
       if (this.#isHeld || isOvertaken) this.#heldBuild = () => this.build(place, done);
       else done(block);
     });
   }
 
-  /** Repeats the build that has waited. */
+  /** Retries the postponed request to build a block, if there is one. */
   resume(): void {
     this.#heldBuild?.();
     this.#heldBuild = undefined;

@@ -1,4 +1,7 @@
-/** Encodes, reads and queues frames. A frame is a 4-byte length followed by that many bytes (docs/spec/formats-consensus.md). */
+/**
+ * Splits the byte stream between two validators into frames, and queues the frames to send.
+ * A frame is a 4-byte length followed by that many bytes (docs/spec/formats-consensus.md).
+ */
 import { assert } from '../../base/assert.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../../base/codec.ts';

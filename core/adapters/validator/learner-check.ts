@@ -1,6 +1,7 @@
 /**
- * Checks that the validators of the next list are ready, before an order is signed. Otherwise the order could stop the chain for good.
- * We call them as their peers will, so the check also covers their hosts, ports and transport keys.
+ * Checks that validators are reachable and have caught up, before an *order* to change the list of validators is signed. An order that
+ * relies on validators that are not ready could stop the chain permanently. A *learner* is a new validator that fetches blocks, but does
+ * not vote yet. We connect to the validators as their peers will, so the check also covers their hosts, ports and TLS keys.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
@@ -19,13 +20,13 @@ import { heightShownBy, pollFor } from './peer-progress.ts';
 import { type PeerAddress, PeerTransport } from './peer-transport.ts';
 import { certifiedOrderVersion, publicKeyName } from './transport-certificate.ts';
 
-/** A validator that has just been started gets this time. It is below the timeout of a request between authorities. */
+/** How long we wait for a validator, which may have just started. This is less than the timeout of a request between authorities. */
 const WAIT_MS = 8_000;
 const consequence = 'Nothing was sent; the validators are as before.';
 
 type Chain = Pick<ChainProvider, 'getBlockNumber'>;
 
-/** What a validator has shown so far. */
+/** What the check has found out about one validator so far. */
 interface Report {
   readonly validator: ListedValidator;
   hasConnected: boolean;
@@ -87,7 +88,10 @@ export async function requireOnlyCopy(validator: ListedValidator, genesisHash: H
   });
 }
 
-/** Validators that share a port move together, but an order lists only one of them at the new address. Returns where they all are. */
+/**
+ * Returns `next` with the addresses at which the validators really are.
+ * Validators that share a port move together, but an order lists only one of them at the new address.
+ */
 function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorList {
   const isAt = (left: ListedValidator, right: ListedValidator) => left.host === right.host && left.port === right.port;
   for (const former of present.flat()) {
@@ -99,7 +103,10 @@ function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorLi
   return next;
 }
 
-/** Connects as an observer, and asks for the block `wanted` until no validator blocks the order. Returns those that still do. */
+/**
+ * Connects to the validators as an observer, and asks each for the block at height `wanted`.
+ * It repeats this until `blockingOf` finds no obstacle, or until the timeout. Returns the reports that `blockingOf` still selects.
+ */
 async function probe(
   validators: readonly ListedValidator[],
   genesisHash: Hex,
@@ -127,13 +134,14 @@ async function probe(
     },
   });
   const ask = async () => {
-    // A validator has few places for observers, and all authorities ask at once. So leave those that have answered.
+    // Disconnect from the validators that have answered, because each admits only a few observers, and all authorities run this check at
+    // once.
     transport.setPeers(reports.filter(({ hasBlock }) => !hasBlock).map(addressOf), false);
     for (const { name, state, fault } of transport.peers) {
       const report = reportOf(name);
       report.fault = fault;
       report.hasConnected ||= state === 'connected';
-      // The greeting has shown the genesis block.
+      // Block 0 needs no request, because the connection's greeting has already confirmed the genesis block.
       report.hasBlock = wanted === 0 && report.hasConnected;
       transport.send(name, pollFor(wanted, 0));
     }

@@ -1,7 +1,8 @@
 /**
- * Decides which nodes a validator connects to, and finds blocks when the validators in its ledger are gone.
- * A new validator also dials its *seeds*, the validators at the time of its creation. An old one is dialled by the present validators.
- * Invariant: only the ledger makes a node a member. From any other node we take only blocks, whose certificates we check.
+ * Decides which nodes a validator connects to. Normally these are the *members*, the validators that its ledger (its copy of the chain)
+ * lists. If the ledger is far behind, those may all be gone. A new validator therefore also dials its *seeds*, the validators at the time
+ * of its creation, and an old one is dialled by the present validators.
+ * Invariant: only the ledger makes a node a member. From any other node we accept only blocks, whose certificates we check.
  */
 import { randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
@@ -13,13 +14,16 @@ import type { ListedValidator } from '../../ledger/validators.ts';
 import { PeerProgress, pollFor } from './peer-progress.ts';
 import type { PeerAddress, PeerStatus, PeerTransport } from './peer-transport.ts';
 
-/** An epoch as a chain node reported it. It is not verified. */
+/** A list of validators and the number of its epoch, as another node reported them. They are not verified. */
 export type Seeds = Pick<LedgerEpoch, 'number' | 'validators'>;
 
-/** `alone` means that no validator has shown its height. */
+/** `alone` means that no other validator has reported its height. */
 export type SyncState = 'alone' | 'catching-up' | 'caught-up';
 
-/** A node that has fetched many blocks at once is behind for at least this long. Released peers show their height in no other way. */
+/**
+ * After fetching many blocks at once, this node counts as behind for at least this long.
+ * Peers on older releases reveal their height in no other way.
+ */
 const FETCHING_MS = 2_000;
 /** Seeds and ledger can give a validator two addresses, and either may be wrong. After this many polls without a peer, we try the other. */
 const LONELY_POLLS_MAX = 24;
@@ -69,7 +73,10 @@ export class LedgerPeers {
     return Math.max(this.#height, ...this.#heights()) - this.#height;
   }
 
-  /** A single peer that claims a false height does not change the state. */
+  /**
+   * Whether this node has caught up.
+   * Higher heights count only if at least half of the peers claim them, so that one lying peer among several cannot change the state.
+   */
   get syncState(): SyncState {
     const heights = this.#heights();
     if (heights.length === 0) return 'alone';
@@ -77,7 +84,7 @@ export class LedgerPeers {
     return 2 * ahead.length >= heights.length || performance.now() < this.#fetchesUntilMs ? 'catching-up' : 'caught-up';
   }
 
-  /** Omits the bytes, because the status is public and they would show each block's size. */
+  /** The status of each peer. The byte counters are omitted, because the status is public, and they would reveal each block's size. */
   get statuses(): (Omit<PeerStatus, 'sentBytes' | 'receivedBytes'> & { readonly isCaughtUp: boolean })[] {
     return this.#transport.peers.map(({ sentBytes: _sent, receivedBytes: _received, ...peer }) => ({
       ...peer,
@@ -85,10 +92,13 @@ export class LedgerPeers {
     }));
   }
 
-  /** Passes to the runtime the part of an envelope that the consensus may see. Notes the sender's progress, and ours. */
+  /**
+   * Passes received messages to the consensus, except those that it must not see.
+   * Also records the sender's height, and whether we are catching up.
+   */
   deliver(from: Hex, envelope: Envelope, runtime: Runtime): void {
     this.#progress.hear(from, envelope);
-    // A false seed could carry a member's name with another transport key.
+    // Compare the transport keys, because a forged seed could have a member's name with another key.
     const isSeed = this.#dialled.get(from)?.transportKey !== this.#listed.get(from)?.transportKey;
     const { height } = runtime.final;
     const isPaused = Boolean(pauses.get(this.#ledger)) || height - this.#height >= UNEXECUTED_BLOCKS_MAX;
@@ -99,7 +109,10 @@ export class LedgerPeers {
     if (isBehind) this.#fetchesUntilMs = performance.now() + FETCHING_MS;
   }
 
-  /** Sends the probes that are due. Asks a seed and a caller from a later epoch for blocks, because the runtime asks only members. */
+  /**
+   * Asks peers for their heights when that is due.
+   * Also requests blocks from one seed and from one connected node of a later epoch, because the consensus itself asks only members.
+   */
   poll({ committee, final, machine }: Runtime): void {
     const connected = this.#transport.connected;
     for (const name of connected)
@@ -139,7 +152,7 @@ export class LedgerPeers {
     return [...this.#dialled.keys()].flatMap((name) => this.#progress.heightOf(name) ?? []);
   }
 
-  /** The seeds count until the ledger has reached their epoch, and never for a member. */
+  /** Returns the seeds to dial. There are none once the ledger has reached their epoch, or if this node is a member. */
   #seedsInUse(): readonly ListedValidator[] {
     const seeds = this.#seeds;
     if (seeds === undefined || seeds.number <= this.#ledger.epoch.number || this.#listed.has(this.#ownKey)) return [];

@@ -1,6 +1,6 @@
 /**
- * The file operations that the vote log uses. Each method performs one operation.
- * Tests can therefore simulate a power failure between any two operations.
+ * The file operations of the vote log, in which a validator saves its votes before sending them.
+ * Each method performs one operation, so tests can simulate a power failure between any two.
  */
 
 import { constants } from 'node:fs';

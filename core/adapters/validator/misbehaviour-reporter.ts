@@ -1,7 +1,7 @@
 /**
- * Sends proofs of misbehaviour to the chain from the validator's account.
+ * Reports other validators' misbehaviour, such as conflicting votes, by sending the proof to the chain from this validator's account.
  * The proofs are sent one at a time, because an account without coins may have only one pending transaction.
- * If several validators send the same proof, the first copy is recorded and the other copies are dropped.
+ * If several validators send the same proof, the first copy is recorded and the others are dropped.
  */
 import { Wallet } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

@@ -17,9 +17,9 @@ export const peerProtocolVersion = 1;
 const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
-/** Released validators close a connection after six silent ticks. */
+/** A keepalive is sent after this many idle ticks. Validators on older releases close a connection after six silent ticks. */
 const keepaliveTicks = 3;
-/** Enough for a heartbeat of the largest group. */
+/** The largest frame whose decoded form is cached. It is enough for a heartbeat of the largest group of validators. */
 const repeatedBytesMax = 4_096;
 
 /**
@@ -189,7 +189,10 @@ export class PeerConnection {
     onEnvelope(envelope);
   }
 
-  /** At rest, a peer sends the same heartbeat again and again. The same bytes give the same object, so its checks can be cached too. */
+  /**
+   * Decodes a frame, and reuses the last result if the bytes are the same.
+   * An idle peer repeats one heartbeat, and returning the same object lets its verification be cached too.
+   */
   #decode(frame: Uint8Array): Envelope {
     if (this.#last !== null && Buffer.compare(frame, this.#last.frame) === 0) return this.#last.envelope;
     const envelope = decodeEnvelope(frame);
@@ -201,7 +204,8 @@ export class PeerConnection {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#options.counters.dropped += this.#queue.clear();
-    // With OpenSSL, our greeting may still be unsent. The peer needs it to report the mismatch too.
+    // After a mismatch, flush before closing.
+    // With OpenSSL, our greeting may still be unsent, and the peer needs it to report the mismatch too.
     if (code === 'PEER_OTHER_NETWORK' || code === 'PEER_OTHER_VERSION') this.#options.socket.destroySoon();
     else this.#options.socket.destroy();
     this.#options.onClosed(code, cause);

@@ -43,13 +43,16 @@ interface Callee {
 
 interface ListeningCallee extends Callee {
   readonly context: SecureContext;
-  /** Each validator adds its own allowance to the port, because each has its own connections. */
+  /** The rate limit for handshakes. Each validator on a port adds its own allowance, because each has its own connections. */
   readonly handshakes: RateLimiter;
 }
 
 const SERVER_NAME_SUFFIX = '.validator.invalid';
 
-/** Returns the TLS server name with which a caller chooses a validator. It only routes; the certificate proves the whole key. */
+/**
+ * Returns the TLS server name (SNI) with which a client selects one of the validators on a port.
+ * The name is only for routing, and the certificate proves the whole key.
+ */
 export function serverNameOf(transportKey: Hex): string {
   return `${transportKey.slice(2, 34)}${SERVER_NAME_SUFFIX}`;
 }
@@ -63,7 +66,7 @@ export class PeerListener {
   readonly #server: Server;
   readonly #host: string;
   readonly #limits: ListenerLimits;
-  /** The validators by server name. The first one also takes the callers that name none, as released validators do. */
+  /** The validators by server name. The first one also gets the clients that name no validator, such as validators on older releases. */
   readonly #callees = new Map<string, ListeningCallee>();
   /** Unfinished handshakes by remote address, oldest first. */
   readonly #strangers = new Map<string, Socket>();
@@ -102,7 +105,7 @@ export class PeerListener {
   /** Adds a validator to a port, which is opened if necessary. @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
   static join(host: string, port: number, callee: Callee, limits: ListenerLimits): Promise<PeerListener> {
     return opening(async () => {
-      // A second validator with the same key finds the port taken.
+      // Never share a listener between two validators with the same key. The second one then fails, because the port is taken.
       let listener = [...listeners].find((open) => open.#host === host && open.port === port && !open.#has(callee.transportKey));
       if (listener === undefined) {
         listener = new PeerListener(host, callee.security, limits);

@@ -1,18 +1,22 @@
 /**
- * Finds out which connected nodes have caught up. A connection alone says nothing, because a node at block 0 accepts it too.
- * A node shows its height in its polls, or answers a *probe*: a poll that asks for our newest block. Every release answers that.
- * The heights are claims. They serve the status and the search for blocks, and never a decision of the consensus.
+ * Tracks the block height of a validator's peers, to find out which of them have caught up. Being connected proves nothing, because a node
+ * at block 0 accepts connections too. A node reveals its height when it polls us for blocks, or when it answers a *probe*, a poll in which
+ * we ask for the block at our own height. Every release answers probes.
+ * The heights are unverified. They are used for the status and to find blocks, but never for a decision of the consensus.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Message } from '../../consensus/rbft/message.ts';
 import type { Envelope } from '../../consensus/runtime.ts';
 import { lagMax } from '../../ledger/limits.ts';
 
-/** A node does not poll while it makes progress, so its last height gets old. We probe rarely, because the response is a whole block. */
+/**
+ * We probe a node after this long without a sign that it is current.
+ * A node that makes progress does not poll, so its known height becomes outdated. Probes are rare, because the response is a whole block.
+ */
 const PROBE_AFTER_MS = 20_000;
 const BEHIND_AFTER_MS = 30_000;
 
-/** What a node has shown on its present connection. */
+/** What we have learned about a node on its current connection. */
 interface Progress {
   epoch: number;
   height: number | null;
@@ -23,7 +27,7 @@ interface Progress {
 
 interface ProgressPorts {
   ownHeight(): number;
-  /** Returns the open connection to a node, which serves only as an identity. */
+  /** Returns the open connection to a node. It is used only as a map key, so that a new connection starts afresh. */
   connectionTo(name: Hex): object | undefined;
   nowMs(): number;
 }

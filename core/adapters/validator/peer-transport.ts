@@ -1,8 +1,8 @@
 /**
- * Connects validators over TLS 1.3 with pinned Ed25519 keys. Each pair of validators has one connection.
- * The validator with the smaller public key (`name`) dials, which means that it opens the connection.
- * A few other nodes may connect as observers, with lower rate limits. In a closed network, strangers among them learn only heights.
- * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts the dropped messages.
+ * Connects validators over TLS 1.3 with pinned Ed25519 keys. Each pair of validators has one connection, which the one with the smaller
+ * public key (`name`) opens ("dials"). A few nodes that do not vote may connect as observers, with lower rate limits. If the network's
+ * chain is not public, an observer without the right to read it learns only block heights.
+ * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts them.
  */
 import { constants, type KeyObject, type X509Certificate } from 'node:crypto';
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
@@ -38,14 +38,18 @@ export interface PeerAddress {
   readonly port: number;
 }
 
-/** What an observer has shown in its handshake. Only the key is proved. */
+/**
+ * What an observer has presented in its TLS handshake. Only the key is proved.
+ * The card, which describes the observer's node, is not verified yet.
+ */
 export interface Observer {
   readonly transportKey: Hex;
   readonly card: string | undefined;
 }
 
+/** Decides which observers may read the chain. */
 export interface PeerGate {
-  /** The card of this validator's node, which it shows to its peers. */
+  /** The card that describes this validator's node. The validator presents it in its certificate. */
   readonly card: string | undefined;
   mayRead(observer: Observer): boolean;
 }
@@ -136,7 +140,7 @@ interface Peer {
   calling: TLSSocket | null;
   retry: NodeJS.Timeout | null;
   attempts: number;
-  /** Whether we have closed a call of the peer to dial back, and have not reached it since. */
+  /** Whether we have closed an incoming connection from the peer in order to dial back, and have not reached the peer since. */
   isCallBackDue: boolean;
   connections: number;
   cutOffUntilMs: number;
@@ -337,7 +341,8 @@ export class PeerTransport {
     const key = certifiedKey(certificate);
     const known = [...this.#peers.values()].find(({ address }) => address.transportKey === key);
     const peer = known ?? (key === null || this.#isClosed ? null : this.#admit(key, socket));
-    // We accept the second call of a peer that we cannot reach. A validator that has moved can then vote for its own new address.
+    // If we are the side that dials, close this connection and dial back.
+    // If that fails, we accept the peer's next connection, so that a validator that has moved can vote for its own new address.
     if (peer !== null && this.#isMember && this.#calls(peer) && !peer.isCallBackDue && !this.#isClosed) {
       peer.isCallBackDue = peer.connection === null;
       socket.destroy();
@@ -419,7 +424,10 @@ export class PeerTransport {
   }
 }
 
-/** Returns a poll with the height that an envelope shows. A check of the validators needs no more (learner-check.ts). */
+/**
+ * Reduces an outgoing envelope to the height that it shows, for an observer that may not read the chain.
+ * The readiness check in learner-check.ts needs no more.
+ */
 function onlyHeight({ epoch, messages }: Envelope): Envelope | null {
   const heights = messages.flatMap((message) => heightShownBy(message) ?? []);
   return heights.length === 0 ? null : pollFor(Math.max(...heights) + 1, epoch);

@@ -1,6 +1,7 @@
 /**
- * Runs the consensus protocol RBFT in a validator. It connects the class `Runtime` to the ledger, the vote log, the peers and the clock.
- * This file makes no consensus decisions. All such decisions belong in core/consensus.
+ * Runs the consensus protocol RBFT in a validator.
+ * It connects the protocol's class `Runtime` to the peers, the clock, the ledger (the stored chain), and the vote log, which saves votes
+ * before they are sent. This file makes no consensus decisions. All such decisions belong in core/consensus.
  */
 
 import { type KeyObject, randomInt } from 'node:crypto';
@@ -52,9 +53,9 @@ interface RbftOptions {
   readonly ledger: OrderedLedger;
   /** The ledger's store. */
   readonly store: LedgerStore;
-  /** The place that stores a downloaded snapshot. The validator downloads one when it is far behind its peers. */
+  /** The storage for a downloaded snapshot of the ledger. The validator downloads one when it is far behind its peers. */
   readonly copyPlace: CopyPlace;
-  /** Restarts this validator, which lets it vote again after a refill. */
+  /** Restarts this validator. This lets it vote again after a refill, in which it has fetched the blocks that its ledger had lost. */
   readonly restart: () => void;
   /** For tests: how many blocks this validator must be behind before it downloads a snapshot. */
   readonly farBehindBlocks?: number;
@@ -83,7 +84,7 @@ export type OrderingEvent =
   | { readonly kind: SyncState; readonly height: number; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** The validator waits for its operator, or has stopped waiting for the clock. */
+  /** The validator has stopped voting until its operator acts, or (`clock-accepted`) votes again after a jump of the clock. */
   | { readonly kind: 'clock-jumped' | 'restore-waiting' | 'votes-lost' | 'clock-accepted'; readonly line: string }
   | { readonly kind: 'disk-not-writable'; readonly folder: string; readonly reason: string }
   /** The validator could not store the snapshot, so it catches up block by block. */
@@ -212,7 +213,10 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   return ordering;
 }
 
-/** Reports the first failure. A `guarded` handler reports the ledger's errors instead of ending the process, and rests after the end. */
+/**
+ * Reports only the first fatal error. A handler wrapped in `guarded` reports the ledger's storage errors instead of crashing the process,
+ * and does nothing after a failure or after `end`.
+ */
 function failureLatch(onFailure: (error: unknown) => void) {
   let isOver = false;
   const end = (): void => {
@@ -250,8 +254,8 @@ async function startTransport(
 }
 
 /**
- * Once a second, saves the clock's reading, and probes the disk if that is due.
- * It tells the consensus and the log when a wait for the operator begins or ends.
+ * Watches for conditions that stop this validator from voting. Once a second, it saves the clock's reading, and probes the disk if that is
+ * due. It notifies the consensus and the log when a wait for the operator begins or ends. Returns a function that stops the watching.
  */
 function watchBlockers(
   time: ValidatorClock,
@@ -285,7 +289,7 @@ function watchBlockers(
   let probing: Promise<boolean> | undefined;
   const stop = onEveryTick(() => {
     if (ticks++ % (1000 / tickMs) !== 0) return;
-    // The probe runs by itself, because saving the clock hangs if the disk does.
+    // Run the disk probe outside the queue, because saving the clock hangs if the disk does.
     probing = disk.check();
     checking = checking.then(check).catch(onFailure);
   });
@@ -327,7 +331,10 @@ export async function openVoteLog(
   return { log, refillTo: null, voter };
 }
 
-/** The epoch in which each Raft message was verified. A message object belongs to one connection, so sender and receiver are fixed. */
+/**
+ * Caches the epoch in which each Raft message was verified.
+ * The message object is enough as the key, because it belongs to one connection, which fixes sender and receiver.
+ */
 const verified = new WeakMap<Message, Trust>();
 
 const isAuthenticOnce: typeof isAuthentic = (trust, from, to, message) => {
@@ -378,7 +385,7 @@ function exchangeSnapshots(
   };
 }
 
-/** Keeps the peers current, and ends a refill. */
+/** Runs after each block. It updates the list of peers, and restarts the validator once its lost blocks have been fetched again. */
 function followHead({ ledger, restart }: RbftOptions, peers: LedgerPeers, refillTo: number | null): void {
   peers.update();
   if (refillTo !== null && ledger.head().header.height >= refillTo) restart();
@@ -408,7 +415,7 @@ function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }
 
-/** Returns the work of each tick. */
+/** Returns the function to call at each timer tick. */
 function ticker(runtime: Runtime, port: OrderedConsensusLedger, onPoll: () => void): () => void {
   let view = 0;
   let ticks = 0;
@@ -431,7 +438,7 @@ const syncLines: Readonly<Record<SyncState, string>> = {
 /** How long a state must last before it is logged. Every validator is alone or behind for a moment when it starts. */
 const syncDelaysMs: Readonly<Record<SyncState, number>> = { alone: 10_000, 'catching-up': 2_000, 'caught-up': 500 };
 
-/** Returns the work of each poll interval: poll the peers, and log a change of the state. */
+/** Returns the function to call at each poll interval. It polls the peers, and logs a lasting change of the sync state. */
 function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['onEvent']): () => void {
   // A member is expected to have all blocks, so a normal start logs nothing.
   let logged: SyncState | null = runtime.machine === null ? null : 'caught-up';

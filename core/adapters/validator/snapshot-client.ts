@@ -1,7 +1,9 @@
 /**
- * Downloads a snapshot for a node that is far behind: first the blocks with their transaction receipts, then the state.
- * LedgerCopy verifies every reply. If a peer sends invalid data or times out, the client keeps the copy and tries the next peer.
- * The client asks for the next part before it handles the last one, so both sides work at the same time.
+ * Downloads a snapshot of the ledger for a validator that is far behind, which is faster than executing every block.
+ * Peers offer snapshots, and the client fetches first the blocks with their receipts, then the state.
+ * It stores them in a second ledger, the *copy*, which verifies every reply and finally replaces the old ledger.
+ * If a peer sends invalid data or times out, the client keeps the copy and tries the next peer.
+ * It requests the next part before it handles the last one, so both sides work at the same time.
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { equalBytes, type Hex } from '../../base/bytes.ts';
@@ -15,17 +17,20 @@ import { setResponseTimeout } from '../system/timeout.ts';
 const noRoomCodes: readonly ErrorCode[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** The timeout for a peer's reply. */
 const timeoutMs = 10_000;
-/** If the ledger grows by this many blocks without an offer, it is not far behind, and an unfinished copy is deleted. */
+/** If the ledger grows by this many blocks and no peer offers a snapshot, it is not far behind, and an unfinished copy is deleted. */
 const unofferedBlocksMax = 1_024;
-/** A peer may keep us waiting for a few timeouts in all, plus some time for each item that it sends. Then the next peer gets its turn. */
+/**
+ * The total time that we wait for one peer: a few timeouts, plus some time for each block or state entry that it sends.
+ * After that, we try the next peer.
+ */
 const patience = { timeouts: 3, blockMs: 16, entryMs: 2 };
 /** Copying a block is at least this many times faster than executing it. */
 const speedupMin = 5;
-/** After this many attempts, the copy may never finish, so the ledger stops waiting for it. */
+/** After this many attempts, the copy may never finish, so we stop pausing the normal block-by-block catch-up for it. */
 const pausedAttemptsMax = 12;
 const progressEveryMs = 30_000;
 
-/** The place where a downloaded snapshot is stored. The stored snapshot is a second ledger, called the copy. */
+/** The storage for a downloaded snapshot. The stored snapshot is a second ledger, called the copy. */
 export interface CopyPlace {
   /**
    * Checks and resumes the earlier copy or starts one, and adds the blocks that the current ledger already has.
@@ -143,7 +148,8 @@ export class SnapshotClient {
   async #copyFromAny(): Promise<void> {
     const { place, height, liarsMax, pauseFetching } = this.#options;
     const target = this.#agreedHeight;
-    // Executing blocks would take most of this thread's time, for a ledger that the copy replaces.
+    // Pause the normal catch-up if copying is faster.
+    // Executing blocks would take most of this thread's time, for a ledger that the copy will replace.
     const isFaster = speedupMin * (target - height()) > target && this.#attempts < pausedAttemptsMax;
     const resumeFetching = isFaster ? pauseFetching() : undefined;
     try {
@@ -159,11 +165,12 @@ export class SnapshotClient {
     this.#copying = null;
   }
 
-  /** Looks for the fault in the copy, because more peers contradict it than can lie. */
+  /** Rechecks or discards the copy. More peers have contradicted it than can be Byzantine, so the fault may be ours. */
   async #suspectCopy(): Promise<void> {
     const withOtherBlocks = [...this.#liars.values()].filter((kind) => kind === 'past');
     this.#liars.clear();
-    // A false state proves nothing, because many validators can share one damaged ledger. The next `begin` checks the copy.
+    // An invalid state does not prove that the copy is wrong, because many validators can share one damaged ledger.
+    // The next call of `begin` checks the copy.
     this.#copy = null;
     // The copy is on another chain, for example because the network was restored from a backup.
     if (withOtherBlocks.length > this.#options.liarsMax()) await this.#discard();
@@ -179,7 +186,7 @@ export class SnapshotClient {
       if (isAppError(error) && noRoomCodes.includes(error.code)) onGivenUp(error);
       else onFailure(error);
     }
-    // The copy may be the cause, and would then fail again after a restart.
+    // Discard the copy, because it may have caused the error, and would then fail again after a restart.
     await this.#discard();
   }
 
@@ -230,17 +237,18 @@ export class SnapshotClient {
     const askAfter = (after: Uint8Array) => this.#ask(node, { kind: 'state-wanted', after });
     let part: StatePart | null;
     let missing: number;
-    // An older peer lets its frozen state expire while it serves many blocks, so we then ask for a new one.
+    // A peer freezes its state for our download.
+    // On older releases, that state expires while the peer serves many blocks, so we then ask for a new one.
     do {
       part = await this.#waitFor(askAfter(new Uint8Array(0)));
-      // A state that is far behind would need a second copy.
+      // Refuse a state that is itself far behind, because we would then need a second snapshot.
       if (part === null || this.#isFar(this.#agreedHeight, part.height)) return false;
       missing = part.height - copy.height;
       if (missing < 0 || !(await this.#addBlocks(copy, node, part.height))) return false;
     } while (missing > pastBlocksMax);
     const isWanted = (): boolean => this.#isWanted(copy.height);
     let entries = 0;
-    // A peer that has sent its blocks quickly must not spend the saved time here.
+    // Reset the time budget, so that a peer that has sent its blocks quickly cannot use the saved time to stall here.
     this.#patienceMs = patience.timeouts * this.#timeoutMs;
     copy.beginState();
     while (part?.height === copy.height && isWanted()) {
@@ -254,18 +262,18 @@ export class SnapshotClient {
       this.#patienceMs += patience.entryMs * part.entries.length;
       entries += part.entries.length;
       this.#report(`The copy of the ledger has all blocks, and ${entries} entries of the state.`);
-      // A frozen state outlasts a broken connection, so a second request can save the download.
+      // Retry once. The peer keeps its frozen state after a broken connection, so a second request can save the download.
       part = (await this.#waitFor(next)) ?? (await this.#waitFor(askAfter(after)));
     }
     return false;
   }
 
-  /** Returns null if the peer has used up our patience. */
+  /** Waits for a response, and deducts the wait from the peer's time budget. Returns null if the budget is used up. */
   async #waitFor<Response>(response: Promise<Response>): Promise<Response | null> {
     if (this.#patienceMs < 0) return null;
     const begunMs = performance.now();
     await response;
-    // A longer wait means that our own process has stalled.
+    // Deduct at most one timeout, because a longer wait means that our own process has stalled.
     this.#patienceMs -= Math.min(performance.now() - begunMs, this.#timeoutMs);
     return response;
   }

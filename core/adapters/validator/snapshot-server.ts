@@ -96,7 +96,8 @@ export class SnapshotServer {
         const [from, question] = next;
         const beganMs = performance.now();
         this.#questions.delete(from);
-        // A request for blocks counts too, because a client fetches the blocks up to its frozen state before it reads on.
+        // A request for blocks also keeps the frozen state alive, because a client fetches the blocks up to that state before it continues
+        // to read the state.
         const frozen = this.#states.get(from);
         if (frozen !== undefined && beganMs < frozen.keptUntilMs) frozen.expiry.refresh();
         const response = question.kind === 'past-wanted' ? this.#past(question.fromHeight) : await this.#state(from, question.after);

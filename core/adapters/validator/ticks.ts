@@ -1,4 +1,7 @@
-/** One timer for all validators of a process. Waking the process costs more than a tick of an idle validator. */
+/**
+ * Provides the periodic tick that drives the timeouts of the consensus.
+ * All validators of a process share one timer, because waking the process costs more than an idle validator's tick.
+ */
 import { tickMs } from '../../consensus/limits.ts';
 
 const listeners = new Set<() => void>();

@@ -1,6 +1,7 @@
 /**
- * Creates a node's self-signed TLS certificate. Peers check its Ed25519 key, and read a node's card from it. The other fields are constants.
- * The certificate is therefore simple enough to encode without a certificate library (X.690 DER, RFC 5280, RFC 8410).
+ * Creates and reads the self-signed TLS certificates with which validators authenticate each other.
+ * Peers check the Ed25519 key, and read the optional *card*, a text that describes the validator's node.
+ * The other fields are constants, so the certificate is simple enough to encode without a library (X.690 DER, RFC 5280, RFC 8410).
  */
 import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
@@ -47,7 +48,7 @@ export function transportIdentity(privateKey: KeyObject, card?: string): Transpo
   };
 }
 
-/** The card is a subject's alternative name, because Node reads no other extension. */
+/** Encodes the card as a subject alternative name, because Node.js exposes no other extension. */
 function cardExtension(card: string): Uint8Array {
   const uri = element(0x86, utf8(`card:${Buffer.from(card).toString('base64url')}`));
   return element(0xa3, sequence(sequence(bytesOf('0603551d11'), element(0x04, sequence(uri)))));
@@ -66,8 +67,9 @@ export function certifiedKey(certificate: X509Certificate | undefined): Hex | nu
 }
 
 /**
- * Returns the newest version of an order that a validator accepts, which is its certificate's serial number. Released validators have 1.
- * The greeting has no room for it, and a released peer bans the sender of an unknown message.
+ * Returns the newest format of membership orders (changes to the validator list) that a validator accepts. Older releases have version 1.
+ * The version travels as the certificate's serial number, because the peers' greeting has no room for it, and an older peer bans the sender
+ * of an unknown message.
  */
 export function certifiedOrderVersion({ serialNumber }: X509Certificate): number {
   return Number.parseInt(serialNumber, 16);

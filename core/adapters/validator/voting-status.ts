@@ -1,4 +1,7 @@
-/** Reports whether the validators of this process can vote. A node publishes only one of them, which answers for all. */
+/**
+ * Reports whether each validator in this process can vote, and why not, for example because of a full disk or a wrong clock.
+ * A node makes only one of its validators reachable for status requests, so that validator's status covers all of them.
+ */
 import { statfsSync } from 'node:fs';
 import type { Hex } from '../../base/bytes.ts';
 import type { Runtime } from '../../consensus/runtime.ts';
@@ -6,10 +9,10 @@ import type { VoteBlocker } from '../../ledger/vote-blockers.ts';
 import type { DiskProbe } from '../system/disk-probe.ts';
 import type { ValidatorClock } from './validator-clock.ts';
 
-/** A group writes the largest block six times, to its vote logs and its ledgers. */
+/** The free disk space that voting needs. A group of validators writes the largest block six times, to its vote logs and its ledgers. */
 const FREE_BYTES_MIN = 32 * 2 ** 20;
 
-/** How far a validator has come, and who leads its group in its opinion. */
+/** A validator's position in the consensus, and whom it considers the leader of its group. */
 export interface VotingProgress {
   readonly height: number;
   readonly view: number;
@@ -36,6 +39,7 @@ interface Voter {
 
 const voters = new Set<Voter>();
 
+/** Registers a validator. Returns a function that gives its status, and one that unregisters it. */
 export function reportVoting(voter: Voter) {
   voters.add(voter);
   return {

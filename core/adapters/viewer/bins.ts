@@ -1,6 +1,7 @@
 /**
- * Sums up the readings of one series in bins. A bin's width is a power of two, and it begins at a multiple of that width.
- * Narrow bins therefore add up to wide ones exactly, and no zoom loses a least or greatest value.
+ * Downsamples one series for a chart. The readings are grouped into time bins, each with its minimum, mean and maximum. A bin's width is a
+ * power of two, and the bin begins at a multiple of that width. Narrow bins therefore merge exactly into wide ones, and no zoom level loses
+ * an extreme value. A value is *held* if it stays valid until the next one, as with a sensor that reports only changes.
  */
 import type { ViewerStatistics, ViewerTrace } from '../../operations/viewer.ts';
 import type { Rate } from './rate.ts';
@@ -10,17 +11,22 @@ import { type Range, type Readings, rowsWithin } from './subject.ts';
 const fields = ['first', 'last', 'reach', 'least', 'greatest', 'count', 'sum', 'weight', 'steady', 'covered', 'held'] as const;
 
 /**
- * `reach`: a later reading after this time follows a gap.
- * `steady`: the readings with a known interval. `covered`: the sum of those intervals. `held`: the time for which values held.
+ * `reach`: if the next reading comes after this time, there is a gap.
+ * `steady`: the number of readings with a known interval.
+ * `covered`: the sum of those intervals.
+ * `held`: the total time for which values were held.
  */
 type Bin = Record<(typeof fields)[number], number>;
 
-/** The weights are tiny, so no sum overflows. Where values hold, their times outweigh the readings, as in a feed's table. */
+/**
+ * The weights for the mean. They are tiny, so no sum overflows.
+ * Held values are weighted by their duration, which far outweighs single readings, as in a feed's table.
+ */
 const READING_WEIGHT = 2 ** -100;
 const HELD_WEIGHT = 2 ** -60;
-/** A coverage needs a known interval for this share of the readings. */
+/** The coverage (how much of the time has readings) is computed only if this fraction of the readings has a known interval. */
 const STEADY_SHARE = 0.9;
-/** A double tells the times of today apart down to about this many milliseconds. */
+/** The narrowest bin, in milliseconds. This is about the resolution of a double for present-day timestamps. */
 const WIDTH_MIN = 2 ** -12;
 
 /** Returns the least width with which about `count` bins fill the range. */
@@ -61,7 +67,7 @@ export class Bins {
     for (const { from, to, value } of held) this.#addHeld(Math.max(from, range.from), Math.min(to, range.to), value);
   }
 
-  /** The summary's bins must be no wider than these, and none may cross an end of the range. */
+  /** Merges in bins that were stored with `summary()`. They must be no wider than these bins, and none may cross an end of the range. */
   addSummary(summary: Float64Array, { from, to }: Range): void {
     for (let at = 0; at < summary.length; at += fields.length) {
       const field = (place: number) => summary[at + place] as number;
@@ -93,7 +99,10 @@ export class Bins {
     return [...this.#bins.values()].reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** `extent` holds all readings of the subject. The time outside it does not count as missing. */
+  /**
+   * Returns the chart's points, with nulls at gaps, and the statistics of the range.
+   * `extent` is the time range of all data, and the time outside it does not count as missing.
+   */
   trace(range: Range, extent: Range): Omit<ViewerTrace, 'id'> {
     const bins = [...this.#bins.values()].sort((left, right) => left.first - right.first);
     const points = bins.flatMap((bin, place): { at: number; bin: Bin | null }[] => {
@@ -149,7 +158,7 @@ function merge(into: Bin, bin: Bin): Bin {
   return into;
 }
 
-/** Rounding must not move the mean of equal values. */
+/** Returns a bin's mean. It is clamped, so that rounding errors cannot move the mean of equal values. */
 function meanOf({ sum, weight, least, greatest }: Bin): number {
   return Math.min(Math.max(sum / weight, least), greatest);
 }

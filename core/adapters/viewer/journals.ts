@@ -1,4 +1,7 @@
-/** Reads a source's journal for the viewer. A chunk is a stretch of time that is short enough to be read at once. */
+/**
+ * Lets the data viewer show a source's journal, the store of the readings that a machine has sent. The viewer reads data in *chunks*, so
+ * this file divides the journal into time ranges that are small enough to read at once. The result is a `Subject` (subject.ts).
+ */
 import { hash } from 'node:crypto';
 import { samplesOf, uncontradicted } from '../../dataset/readings/held-values.ts';
 import { type ReadingValue, type SeriesReadings, textOfReading } from '../../dataset/readings/readings.ts';
@@ -17,11 +20,14 @@ import { HOUR_MS } from '../journal/summary.ts';
 import { type Block, type Chunk, overlaps, type Range, type Readings, readingsOf, type Series, type Subject } from './subject.ts';
 import { holdsSeries, millisecondsOf, tableBlock } from './tables.ts';
 
-/** Chunks come from halving this many hours since 1970, down to about a second. */
+/** We get the chunks by repeatedly halving a range of this many hours from 1970, at most down to about a second. */
 const HOURS_MAX = 2 ** 22;
 const HOURS_MIN = 2 ** -12;
 const CHUNK_BYTES = 2_000_000;
-/** A read decrypts whole segments, which last up to an hour. A shorter chunk is thus only for limiting the memory. */
+/**
+ * Only these limits make a chunk shorter than an hour.
+ * Such a chunk saves memory but no time, because a read decrypts whole journal segments of up to an hour.
+ */
 const SHORT_CHUNK = { bytes: 32_000_000, readings: 50_000 };
 const NS_DECIMALS = 9;
 
@@ -88,7 +94,7 @@ async function madeBlock(series: readonly Series[], table: MadeTable | null): Pr
   return tableBlock({ ...table, block: async (position) => table.cells[position] ?? [] }, 0, 0, series, positionOf);
 }
 
-/** Making a table is slow and may round, so only an export does it. */
+/** Wraps raw readings as a block for the viewer. Only an export converts them to a table, because that is slow and may round. */
 function readingsBlock(readings: readonly SeriesReadings[], asTable: () => Promise<Block | null>): Block {
   const samples = () => readings.map((series) => samplesOf(series, null));
   return {

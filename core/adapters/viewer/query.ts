@@ -1,6 +1,8 @@
 /**
- * Walks a subject's tree for one request. It uses the widest summaries that are fine enough, and makes those that are missing.
- * A chunk that cannot be read is left out with a warning. No summary that lacks it is cached.
+ * Reads the data for one request of the data viewer, such as a chart or a page of rows. The data lies in chunks, which are the leaves of a
+ * tree (tree.ts). Each node can have a cached *summary*, a downsampled form of its readings. A query uses the coarsest summaries that are
+ * fine enough, and computes the missing ones.
+ * An unreadable chunk is skipped with a warning, and no summary that lacks it is cached.
  */
 import { isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
@@ -14,19 +16,19 @@ import { Summaries } from './summaries.ts';
 import { isMixed, type TreeNode } from './tree.ts';
 
 const SUMMARY_BINS = 1024;
-/** A query makes this many summaries however long they take, so repeating it always gets further. */
+/** A query may compute this many summaries even after its time limit, so that repeating the query always makes progress. */
 const MADE_MIN = 2;
 
 export interface QueryOptions {
   readonly signal?: AbortSignal;
   /** After this time, the query throws {@link Unfinished} instead of making another summary. */
   readonly patienceMs?: number;
-  /** Background work keeps nothing in memory. */
+  /** If set, the query adds no summaries to the cache in memory. */
   readonly isBackground?: boolean;
 }
 
 export class Unfinished extends Error {
-  /** The place on the axis up to which the summaries exist. */
+  /** The time or row number up to which the summaries exist. */
   readonly at: number;
 
   constructor(at: number) {
@@ -147,7 +149,8 @@ export class Query {
     if (this.#made >= MADE_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
     const failures = this.#failures.length;
     for (const part of 'children' in node ? node.children : [node]) {
-      // A stored group reads its tables only once, so their own summaries would save nothing.
+      // Read table chunks directly if their group's summary will be stored.
+      // They are then read only once, so their own summaries would save nothing.
       const isDirect = part === node || !('children' in part || part.isJournal || node.isTransient);
       await (isDirect ? this.#collectBelow(part, missing, width, node) : this.collect(part, missing, width, node));
     }
@@ -157,12 +160,12 @@ export class Query {
       summaries.set(one, summary);
       if (isComplete) await this.#keep(node, topicOf(one), summary, bins.count);
     }
-    // A transient summary may be outdated at the next call, so it is no progress.
+    // A summary of data that is still changing does not count as progress, because it may be outdated at the next call.
     if (isComplete && !node.isTransient) this.#made++;
     return summaries;
   }
 
-  /** A small table is read about as fast as its summary. */
+  /** Caches a summary. That of a small table is not written to disk, because the table can be read about as fast. */
   #keep(node: TreeNode, topic: string, summary: Float64Array, rows: number): Promise<void> {
     return this.#summaries.set(node, topic, summary, 'children' in node || node.isJournal === true || rows > BLOCK_ROWS);
   }

@@ -1,19 +1,22 @@
-/** Says how often a series has readings, and thus what counts as a gap (docs/spec/viewer.md). */
+/**
+ * Estimates the interval between a series' readings, so that the data viewer can distinguish a gap from a normal pause
+ * (docs/spec/viewer.md).
+ */
 import { steadyInterval } from '../../dataset/readings/steady-interval.ts';
 import { GAP_INTERVALS } from '../../sharing/listings/coverage.ts';
 import type { Range, Readings, Series } from './subject.ts';
 
 export interface Rate {
-  /** Null without a steady rate. */
+  /** The usual time between two readings, or null if they are irregular. */
   readonly interval: number | null;
   /** The longest time between two readings that is no gap. */
   readonly longestStep: number;
 }
 
-/** Without a steady rate, a gap is this many times longer than nine in ten steps. */
+/** For irregular readings, a pause is a gap if it is this many times longer than the 90th percentile of all pauses. */
 const IRREGULAR_STEPS = 10;
 
-/** The series of a table mostly share their times. */
+/** Caches the measured interval for each array of times, because the series of a table mostly share one array. */
 const measured = new WeakMap<Float64Array, number | null>();
 
 export function rateOf({ times, held = [] }: Readings, { promisedInterval, rowInterval }: Series, chunk: Range): Rate {

@@ -1,10 +1,14 @@
-/** What the viewer reads: series whose readings lie in chunks, such as the periods of a feed (docs/spec/viewer.md). */
+/**
+ * The interfaces through which the data viewer reads data (docs/spec/viewer.md). A *subject* is anything that it can show: a dataset, a
+ * feed, or a source's journal of raw readings. A subject has series, whose readings lie in *chunks*, such as the periods of a feed. A chunk
+ * is read in *blocks* of rows. *Summaries* are cached, downsampled readings for charts.
+ */
 import { firstWhere } from '../../dataset/table/intervals.ts';
 import type { ViewerOutline, ViewerSeries } from '../../operations/viewer.ts';
 import type { KeyedFolder } from '../datasets/keyed-folder.ts';
 import type { Piece } from '../export/pieces.ts';
 
-/** Holds `from`, but not `to`. */
+/** A range of times or row numbers. It includes `from`, and excludes `to`. */
 export interface Range {
   readonly from: number;
   readonly to: number;
@@ -13,12 +17,12 @@ export interface Range {
 export interface Series extends ViewerSeries {
   /** The time between two readings that a feed promises. */
   readonly promisedInterval?: number | null | undefined;
-  /** The time between two rows of a feed. It counts if the readings show no rate. */
+  /** The time between two rows of a feed. It is the fallback if the readings have no steady interval. */
   readonly rowInterval?: number | undefined;
 }
 
 export interface Readings {
-  /** Ascending. */
+  /** The readings' times, in ascending order. */
   readonly times: Float64Array;
   readonly values: Float64Array;
   readonly held?: readonly (Range & { readonly value: number })[];
@@ -26,7 +30,7 @@ export interface Readings {
 
 /** Some rows of a chunk, with the series that were asked for. */
 export interface Block {
-  /** Ascending. A row without a time has infinity. */
+  /** Returns the rows' times in ascending order. A row without a time gets Infinity. */
   times(): Float64Array;
   readings(): Promise<Readings[]>;
   texts(firstRow: number, endRow: number): Promise<string[][]>;
@@ -34,18 +38,18 @@ export interface Block {
 }
 
 export interface Chunk extends Range {
-  /** Ascending and not negative. It stays the same when other chunks come and go. */
+  /** Identifies the chunk. The numbers ascend and are not negative, and they stay the same when other chunks are added or deleted. */
   readonly number: number;
   /** Changes whenever the readings change. */
   readonly stamp: string;
-  /** A journal is slow to read, and its rows depend on the chosen series. */
+  /** Whether the chunk comes from a journal, which is slow to read, and whose rows depend on the chosen series. */
   readonly isJournal?: boolean;
-  /** The chunk will soon change or go, so no summary of it is stored. */
+  /** Whether the chunk will soon change or be deleted. Its summaries are then not written to disk. */
   readonly isTransient?: boolean;
   readonly hasUntimedRows?: boolean;
-  /** Replaces the subject's folder, if the subject joins several feeds. */
+  /** The folder for this chunk's summaries. It overrides the subject's folder if the subject joins several feeds. */
   readonly summaries?: KeyedFolder | undefined;
-  /** Yields whole blocks, among them all that reach into the range. */
+  /** Yields every block that overlaps the range, and possibly others. Blocks are not cut to the range. */
   blocks(series: readonly Series[], range: Range): AsyncIterable<Block>;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Caches the summaries of chunks and groups, in memory and in encrypted files (docs/spec/viewer.md).
- * A summary's key depends on the stamp of its data, so an outdated one counts as missing, like a damaged one.
+ * Caches the data viewer's *summaries*, the downsampled readings from which it draws charts (docs/spec/viewer.md). Each summary belongs to
+ * a chunk of data or a group of chunks, and is kept in memory and in an encrypted file. The encryption key depends on the data's `stamp`,
+ * which changes with the data. An outdated summary therefore fails to decrypt, like a damaged one, and counts as missing.
  */
 import { createHmac } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
@@ -13,18 +14,18 @@ import { openBytes, sealBytes, subkey } from '../system/keyed-file.ts';
 import { NAME_BYTES, readEntries, writeEntries } from './summary-file.ts';
 import type { TreeNode } from './tree.ts';
 
-/** Raise it when the content of a summary changes. */
+/** Increase this version when the content of a summary changes. */
 const FORMAT = 2;
 const MEMORY_BYTES_MAX = 48 * 2 ** 20;
 const ENTRY_BYTES = 1000;
 
-/** By path, least recently used first. All subjects of a process share the limit. */
+/** The cache in memory, by path, least recently used first. The whole process shares it. */
 const memory = new Map<string, { readonly stamp: string; readonly summary: Float64Array }>();
 let memoryBytes = 0;
 /** Counts the deletions. A query that began before one must not bring the deleted data back. */
 let deletions = 0;
 
-/** Returns the folder for the summaries of the data in a folder. It goes when that folder goes. */
+/** Returns the folder for the summaries of some data. It lies inside the data's folder, so it is deleted with the data. */
 export function summariesIn({ path, key }: KeyedFolder): KeyedFolder {
   return { path: join(path, 'summaries'), key };
 }
@@ -34,7 +35,7 @@ export class Summaries {
   readonly #folder: KeyedFolder;
   readonly #usesMemory: boolean;
   readonly #deletions = deletions;
-  /** A query asks for all its series of one node in a row. */
+  /** The file that was read last. It is kept because a query asks for all series of one node in succession. */
   #lastRead: { readonly file: string; readonly entries: Map<string, Uint8Array> } | undefined;
 
   constructor(folder: KeyedFolder, usesMemory: boolean) {
@@ -62,7 +63,7 @@ export class Summaries {
       const sealed = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
       this.#lastRead = undefined;
       writeEntries(file, readEntries(file).set(this.#nameOf(node, topic), sealed));
-      // Earlier releases have a file for each summary.
+      // Remove the separate file that earlier releases wrote for each summary.
       rmSync(path, { force: true });
     };
     await ifWritable(write).catch(unlessMissing);

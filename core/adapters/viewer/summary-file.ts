@@ -1,10 +1,13 @@
-/** One file holds the summaries of all series of a chunk or group. Each entry has a name, a length and its encrypted bytes. */
+/**
+ * The file format of the data viewer's cache (summaries.ts). One file holds the downsampled readings of all series for one section of the
+ * data. Each entry consists of an 8-byte name, a 4-byte length, and the encrypted bytes.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { unlessMissing } from '../system/atomic-file.ts';
 
 export const NAME_BYTES = 8;
 const HEADER_BYTES = NAME_BYTES + 4;
-/** Each new entry rewrites the file, so the oldest entries go beyond this number. */
+/** The maximum number of entries, beyond which the oldest are dropped. It is small, because each new entry rewrites the file. */
 const ENTRIES_MAX = 64;
 
 /** Returns the entries by their hexadecimal names. Damage shows when an entry is decrypted. */

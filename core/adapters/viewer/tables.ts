@@ -1,4 +1,7 @@
-/** Reads tables for the viewer: a dataset, whose blocks are its chunks, and the periods of a feed, of which each is one chunk. */
+/**
+ * Lets the data viewer show stored tables. The viewer reads data in sections called *chunks* (subject.ts). In a dataset, each block of rows
+ * is one chunk. A feed has a separate table for each period, such as an hour, and each of those tables is one chunk.
+ */
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import { cellText } from '../../dataset/table/csv.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
@@ -19,7 +22,7 @@ import { summariesIn } from './summaries.ts';
 
 type Readable = Omit<TableBlocks, 'close'>;
 
-/** The table must stay open while the subject is used. */
+/** Describes a dataset's table for the viewer. The table must stay open while the result is used. */
 export async function tableSubject(table: Readable, folder: KeyedFolder): Promise<Subject> {
   const timeColumn = table.columns.findIndex(({ kind }) => kind === 'time');
   const ranges = timeColumn < 0 ? null : await timeRanges(table, timeColumn);
@@ -45,7 +48,10 @@ export async function tableSubject(table: Readable, folder: KeyedFolder): Promis
   };
 }
 
-/** Returns null if the times make no axis. Version 1 does not sort them, and an owner can record times beyond the calendar. */
+/**
+ * Returns the time range of each block, or null if the times cannot serve as the chart's axis.
+ * That happens because tables of version 1 are not sorted, and because an owner can record times beyond the calendar.
+ */
 async function timeRanges(table: Readable, time: number) {
   const ranges: (Range & { readonly hasUntimedRows: boolean })[] = [];
   let previous = -Infinity;
@@ -79,12 +85,18 @@ export async function* periodBlocks(folder: KeyedFolder, series: readonly Series
   }
 }
 
-/** A period lacks the columns of later versions, and a silent series has neither its kind nor its unit there. */
+/**
+ * Whether a column of a period's table holds this series. It may not: an old period lacks the columns of later versions of the feed, and a
+ * column without readings has neither the series' kind nor its unit.
+ */
 export function holdsSeries(column: Column | undefined, { kind, title, unit }: Series): boolean {
   return column?.kind === kind && column.title === title && (kind === 'text' || column.unit === unit);
 }
 
-/** `time` is the position of the axis. A series without a position is empty. */
+/**
+ * Wraps one block of a table for the viewer. `time` is the index of the time column, or null to use row numbers.
+ * A series for which `positionOf` returns null has empty cells.
+ */
 export async function tableBlock(
   table: Readable,
   number: number,
@@ -132,14 +144,17 @@ function timesOf({ decimals }: Column, cells: Cells): Float64Array {
   return decimals > 6 ? millisecondsOf(cells as BigInt64Array, decimals) : numbersOf(cells, decimals - 3);
 }
 
-/** A double cannot hold nanoseconds since 1970. They are cut to microseconds, so rounding moves no reading into the next period. */
+/**
+ * Converts fixed-point times to milliseconds. A double cannot hold nanoseconds since 1970, so we truncate to microseconds first.
+ * Rounding could move a reading into the next period.
+ */
 export function millisecondsOf(times: BigInt64Array, decimals: number): Float64Array {
   const microsecond = powerOfTen(decimals - 6);
   const microseconds = times.map((time) => (time === EMPTY ? time : floorDivide(time, microsecond)));
   return numbersOf(microseconds, 3);
 }
 
-/** An empty cell becomes infinity. */
+/** Converts fixed-point cells to doubles. An empty cell becomes Infinity. */
 function numbersOf(cells: Cells, decimals: number): Float64Array {
   const { buffer, byteOffset, length } = cells as BigInt64Array;
   const view = new DataView(buffer, byteOffset);

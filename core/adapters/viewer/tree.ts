@@ -1,16 +1,22 @@
-/** Groups chunks by their numbers into a tree. A new or deleted chunk changes only the groups that hold it. */
+/**
+ * Arranges the data viewer's chunks (sections of the data) in a tree, so that a zoomed-out chart can use one cached summary for a whole
+ * group. Groups cover fixed ranges of chunk numbers. Adding or deleting a chunk therefore changes only the groups that contain it.
+ */
 import { hash } from 'node:crypto';
 import type { Chunk } from './subject.ts';
 
 export const FAN_OUT = 16;
-/** Chunks of a journal have fractions as numbers. */
+/** The smallest range of chunk numbers in a group. It is below 1, because the chunks of a source's journal can have fractional numbers. */
 const SIZE_MIN = FAN_OUT ** -4;
 
-/** Has the chunks from `number` to just before `endNumber`. */
+/** An inner node, which contains the chunks from `number` up to, but not including, `endNumber`. */
 export interface Group extends Omit<Chunk, 'blocks'> {
   readonly endNumber: number;
   readonly children: readonly TreeNode[];
-  /** Its chunks have different folders for summaries. It gets no summary, because deleting a chunk clears only one folder. */
+  /**
+   * Whether the group's chunks store their summaries in different folders.
+   * Such a group gets no summary, because deleting a chunk clears only one folder.
+   */
   readonly isMixed?: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** Answers the viewer's questions about the readings of one subject (docs/spec/viewer.md). */
+/**
+ * The backend of the data viewer (docs/spec/viewer.md). A `Viewer` serves one *subject*, such as a dataset or a feed: it lists the series,
+ * and returns chart data, pages of rows and exports. Charts are drawn from cached, downsampled readings, called summaries.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { withNearestNames } from '../../base/nearest-names.ts';
 import { say } from '../../base/sentence.ts';
@@ -17,7 +20,7 @@ export const viewerMethods = ['describe', 'read', 'rows', 'export'] as const;
 export type ViewerMethod = (typeof viewerMethods)[number];
 type Asked<Method extends ViewerMethod> = Omit<RequestOf<`viewer.${Method}`>, 'subject'>;
 
-/** A window hears of the progress after this time. */
+/** If a chart's summaries take longer than this, `read` returns its progress, so that the window can show it. */
 export const PATIENCE_MS = 1000;
 
 export function rangeOf({ from, to }: { readonly from: number | null; readonly to: number | null }): Range {
@@ -44,7 +47,10 @@ export class Viewer {
     };
   }
 
-  /** @throws AppError `SERIES_UNKNOWN`, `TABLE_COLUMN_NOT_NUMBERS` */
+  /**
+   * Returns the chart data of the chosen series, or only the progress if `options.patienceMs` runs out.
+   * @throws AppError `SERIES_UNKNOWN`, `TABLE_COLUMN_NOT_NUMBERS`
+   */
   async read(asked: Asked<'read'>, options: QueryOptions = {}): Promise<ResponseOf<'viewer.read'>> {
     const root = this.#root;
     const range = rangeOf(asked);
@@ -94,7 +100,7 @@ export class Viewer {
     return { path, rows, warnings: [...query.warnings, ...notes] };
   }
 
-  /** Stores the summaries that the first series need at any zoom. */
+  /** Computes and stores the summaries of the first numeric series in advance, for all zoom levels. */
   async prepare(signal: AbortSignal): Promise<void> {
     const options = { signal, isBackground: true };
     const numbers = this.#subject.series.filter(({ kind }) => kind === 'number').slice(0, SERIES_READ_MAX);

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe authorities approve`. */
+/**
+ * Implements `vouchsafe authorities approve`. If several companies run a network together, one company proposes a change, and it takes
+ * effect only with enough approvals. With this command, a company's operator lists the proposals, and approves or refuses one.
+ */
 import { english } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
 import { argumentInvalid, hexArgument, reasonArgument } from '../arguments.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe authorities list`, `change` and `split`. */
+/**
+ * Implements `vouchsafe authorities list`, `change` and `split`. An *authority* is one company's service that admits members and issues
+ * their decryption keys. Each authority holds a *share* of the network's master secret, and a majority must work together. `split` divides
+ * the secret of a single key service (PKG) among several companies.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

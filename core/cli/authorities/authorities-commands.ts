@@ -1,4 +1,8 @@
-/** Defines `vouchsafe authorities`, the commands of the companies that run a network together. */
+/**
+ * Defines `vouchsafe authorities`, the commands of the companies that run a network together.
+ * Each company runs an *authority*, a service that holds a share of the network's master secret.
+ * Any majority of the authorities can act as the private key generator (PKG), which admits members and issues their keys.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe ceremony begin|contribute|check|finish|cancel`. */
+/**
+ * Implements `vouchsafe ceremony begin|contribute|check|finish|cancel`. In a *ceremony*, members jointly create the keys for the network's
+ * zero-knowledge proofs. It has two phases, and nobody can forge proofs if each phase had one honest contributor. A public file can replace
+ * phase 1, and a *rehearsal* is a trial run that changes no keys.
+ */
 import { english } from '../../base/sentence.ts';
 import type { CeremonyView } from '../../operations/network.ts';
 import type { ProgressView } from '../../operations/shapes.ts';

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe ceremony ...`, the commands with which the members make the network's proving keys together. */
+/**
+ * Defines `vouchsafe ceremony ...`. In a *ceremony*, members jointly create the keys for the network's zero-knowledge proofs, so that no
+ * single party can forge a proof. An operator begins the ceremony and finishes each of its two phases, and members contribute in between.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe authorities init` and `authorities node`. */
+/**
+ * Implements `vouchsafe authorities init` and `authorities node`, with which a company sets up its *authority* in order to run a network
+ * with other companies.
+ * An authority is the service that holds the company's share of the network's secret, and helps to admit members and issue their keys.
+ */
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { command } from '../command-hints.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe dataset cut`. */
+/**
+ * Implements `vouchsafe dataset cut`, which makes a *part*: a new dataset with chosen columns and a time range of an existing one.
+ * A part can also be reduced to one row per interval, and have columns rounded or renamed.
+ */
 import { Zone } from '../../dataset/import/time/zones.ts';
 import { type CutChoice, takes } from '../../dataset/table/cut-choice.ts';
 import { titleList } from '../../dataset/table/cut-plan.ts';
@@ -70,7 +73,7 @@ function parseDecimalPlaces(text: string): number {
   throw argumentInvalid(`--round takes a number of decimal places from ${least} to ${most}, not "${text}"`);
 }
 
-/** Splits each `COLUMN=VALUE`. Both sides may contain `=`, so the longest beginning that names a column counts. */
+/** Splits each `COLUMN=VALUE`. Both sides may contain `=`, so the column is the longest prefix that names one. */
 function parseColumnPairs(columns: readonly ColumnView[], texts: readonly string[] = [], option: string, form: string): [number, string][] {
   const pairs = texts.map((text): [number, string] => {
     const places = [...text.matchAll(/=/g)].map(({ index }) => index);

@@ -53,7 +53,10 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-/** The dataset is shown even if this check fails. */
+/**
+ * Returns warnings about readings that are in the original file, but that an earlier import removed.
+ * A failure of this check only prints a warning, so the dataset is still shown.
+ */
 async function removedReadingsOf(call: Call, { datasetId, hasOriginal }: DatasetView): Promise<readonly LocalizedText[]> {
   if (!hasOriginal) return [];
   try {
@@ -118,7 +121,10 @@ interface Recorded {
   readonly datasetRoot: string;
 }
 
-/** Reports the record as soon as it exists, because the proofs that follow take long and may fail. */
+/**
+ * Prints the progress of publishing.
+ * It reports the dataset's record on the chain as soon as that exists, because the proofs that follow take long and may fail.
+ */
 function printPublishing(progress: Progress): void {
   printProgress(progress);
   const { recorded } = (progress.note ?? {}) as { readonly recorded?: Recorded };
@@ -137,7 +143,7 @@ export async function pause(text: string, options: HomeOptions): Promise<void> {
   print(`To finish publishing it, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-/** Copies a dataset. The copy has the units of a request where the dataset has none. */
+/** Copies a dataset. In the copy, columns without a unit get their units from a buyer's request. */
 export async function copy(text: string, options: HomeOptions & { readonly for: string }): Promise<void> {
   const dataset = await withMember(options, (call) =>
     call('dataset.copyWithUnits', { datasetId: id32(text, 'dataset'), requestId: id32(options.for, 'request') }),
@@ -149,14 +155,14 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
   print(`The copy is named "${name}". Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-/** Ends the warnings about a dataset's units. */
+/** Confirms that a dataset's recorded units are right, which turns off the warnings about them. */
 export async function confirm(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
   addResult('dataset confirm-units', { datasetId: id32(text, 'dataset'), confirmed: true });
   print('You have confirmed that the recorded units are correct. The dataset is unchanged.');
 }
 
-/** Ends the warnings about readings that an earlier import removed. */
+/** Confirms that an earlier import was right to remove some readings, which turns off the warnings about them. */
 export async function confirmGaps(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.confirm-gaps', { datasetId: id32(text, 'dataset') }));
   addResult('dataset confirm-gaps', { datasetId: id32(text, 'dataset'), confirmed: true });

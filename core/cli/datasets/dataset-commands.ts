@@ -1,4 +1,7 @@
-/** Defines `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again. */
+/**
+ * Defines `vouchsafe dataset ...`, the commands with which an owner imports files, and publishes and manages the resulting datasets.
+ * Each implementation is loaded only when its command runs. To resume an interrupted command, the user runs it again.
+ */
 
 import { Command, Option } from 'commander';
 import { ignoredOption } from '../help.ts';

@@ -10,7 +10,10 @@ import { warnOfMisreadUnits } from './misread-units.ts';
 
 const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
 
-/** Lists the datasets that are stored in this home, with each part under its source. The unfinished deletions follow. */
+/**
+ * Lists the datasets in this home, followed by any unfinished deletions.
+ * A part, which is a dataset cut from another, appears under its original.
+ */
 export async function listDatasets(options: HomeOptions & { readonly archived?: true; readonly deleted?: true }): Promise<void> {
   const { archived, deleted, home } = options;
   const { stored, deletions, hasBacklog } = await withStored(options, async (handlers) => ({

@@ -27,7 +27,10 @@ export async function archive(text: string, archived: boolean, options: HomeOpti
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 
-/** Succeeds even if a storage node has not confirmed yet. Fails if the offers could not be revoked or the nodes could not be asked. */
+/**
+ * Revokes a dataset's offers, and deletes it from the home and the storage nodes. Succeeds even if a storage node has not confirmed yet.
+ * Fails if the offers could not be revoked or the nodes could not be asked.
+ */
 export async function deleteDataset(text: string, options: HomeOptions & { readonly withParts?: boolean }): Promise<void> {
   const datasetId = id32(text, 'dataset');
   const { deletion, kept } = await withMember(options, async (call) => ({

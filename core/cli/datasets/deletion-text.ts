@@ -1,4 +1,7 @@
-/** Describes how far each storage node has deleted a dataset. */
+/**
+ * Formats the progress of a dataset's deletion for `dataset delete` and `dataset list`. The network's storage nodes hold encrypted copies
+ * of the dataset, and each confirms the deletion separately, so there is one line per node.
+ */
 import { english } from '../../base/sentence.ts';
 import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
 import { command } from '../command-hints.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe dataset inspect|import`. */
+/**
+ * Implements `vouchsafe dataset inspect`, which shows how files would be read, and `dataset import`, which stores them as a dataset.
+ * Both can use a *preset*, a saved set of import options for files with the same header.
+ */
 
 import { resolve } from 'node:path';
 import { type InputFile, type Inputs, listInputs } from '../../adapters/import/input-file.ts';
@@ -84,7 +87,8 @@ export async function importFiles(paths: readonly string[], options: ImportComma
         call('dataset.import', await buildImportRequest(call, files, options), {
           signal,
           onProgress({ fraction }) {
-            // The first half inspects the files, and the second half writes the dataset.
+            // The import only reads during the first half of its progress, and writes the dataset in the second.
+            // From then on, an interruption must clean up.
             if (fraction !== null && fraction >= 0.5) cleanUpOnStop();
           },
         }),

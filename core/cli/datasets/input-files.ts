@@ -15,18 +15,20 @@ import { cancelled } from '../../dataset/import/refusals.ts';
 import { stopSignals } from '../stop-signals.ts';
 
 const STANDARD_INPUT = '-';
-/** Such a path names another file in every process, and `vouchsafe run` may be the process that imports it. */
+/**
+ * Matches paths such as `/dev/stdin`, which mean a different file in each process.
+ * Their data must be copied, because a separate `vouchsafe run` process may do the import.
+ */
 const OWN_DESCRIPTOR = /^\/(dev\/stdin$|dev\/fd\/|proc\/self\/)/;
 /** How long the process waits to be terminated after it has sent a signal to itself. */
 const SIGNAL_MS = 1000;
 
 /**
- * Runs `work` on the files in `paths`, where `-` means standard input. `work` reads each file more than once, so piped data is first
- * copied to an encrypted temporary file.
- * If `vouchsafe run` serves `home`, the copies go there, because systemd gives that process a temporary folder of its own.
- *
- * A signal's handler would have to wait for a long synchronous step. So there is none until something needs cleaning up, and the system
- * ends the process at once. After `cleanUpOnStop`, a stop signal aborts `work`, removes the copies, and then ends the process.
+ * Runs `work` on the files in `paths`, where `-` means standard input.
+ * `work` reads each file more than once, so piped data is first copied to an encrypted temporary file.
+ * If `vouchsafe run` is running for `home`, the copies go into the home, because systemd gives that process a private temporary folder.
+ * No signal handler is installed until something needs cleaning up, because a long synchronous step would delay the handler, whereas the
+ * system ends the process at once. After `cleanUpOnStop`, a stop signal aborts `work`, removes the copies, and then ends the process.
  */
 export async function withFiles<Result>(
   paths: readonly string[],
@@ -60,7 +62,7 @@ export async function withFiles<Result>(
     copies.push(place);
     const copy = await copyOfPipe(path, place, stopped.signal);
     if (isServed || process.platform !== 'linux') return copy;
-    // Linux can open a deleted file again by its descriptor, and frees it however the process ends.
+    // Delete the copy now, and keep it open. Linux can reopen a deleted file through its descriptor, and frees it however the process ends.
     const handle = await open(place);
     handles.push(handle);
     await rm(place);
@@ -70,7 +72,7 @@ export async function withFiles<Result>(
   };
 
   try {
-    // The other process does the long steps, and must learn of the stop.
+    // Handle signals from the start, because `vouchsafe run` does the long steps and must be notified of a cancellation.
     if (isServed) cleanUpOnStop();
     const files: (string | InputFile)[] = [];
     for (const path of paths) files.push((await isPipe(path)) ? await copied(path) : path);
@@ -94,7 +96,7 @@ async function isPipe(path: string): Promise<boolean> {
   return found !== null && !found.isDirectory() && (!found.isFile() || OWN_DESCRIPTOR.test(path));
 }
 
-/** Copies the data of a pipe to an encrypted file at `place`. */
+/** Copies the data of a pipe to an encrypted file at `copyPath`. */
 async function copyOfPipe(path: string, place: string, signal: AbortSignal): Promise<InputFile> {
   const key = randomKey();
   await KeyedFile.write(place, key, async (file) => {

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe dataset preset ...`, and finds presets for `dataset import` and `inspect`. */
+/**
+ * Implements `vouchsafe dataset preset ...`, and finds presets for `dataset import` and `inspect`.
+ * A *preset* is a saved set of import options for files with the same header.
+ */
 
 import type { Inputs } from '../../adapters/import/input-file.ts';
 import { readHeader } from '../../adapters/import/inspect.ts';
@@ -10,7 +13,7 @@ import { addEntries, addResult, print } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
 import type { HomeOptions } from '../unlock.ts';
 
-/** Lists the presets that are stored in this home. A preset is a saved set of import settings. */
+/** Lists the presets that are stored in this home. */
 export async function listPresets(options: HomeOptions): Promise<void> {
   const all = await withStored(options, (handlers) => handlers['preset.list']());
   addEntries('dataset preset list', all);

@@ -1,4 +1,8 @@
-/** The option of every command that can upload readings without a seal. */
+/**
+ * Defines the option `--accept-unsealed`. A *sealed* share is encrypted so that only its owner and partners can read it.
+ * If the same readings are also uploaded without a seal, the network's operator can read them.
+ * Every command that can do so has this option, with which the owner consents.
+ */
 import { Option } from 'commander';
 
 export interface UnsealedOptions {

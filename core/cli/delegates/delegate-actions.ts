@@ -1,4 +1,8 @@
-/** Implements `vouchsafe delegate ...`. */
+/**
+ * Implements `vouchsafe delegate ...`. A *delegate* is a separate home for an unattended computer, such as a gateway beside a machine.
+ * It trades under one of the member's pseudonyms (accounts on the chain), but lacks the member's recovery phrase, which limits the damage
+ * of a theft. The member's home funds it with a *working balance*, and can revoke it.
+ */
 import { basename, resolve } from 'node:path';
 import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
@@ -45,7 +49,10 @@ export async function create(folder: string, options: CreateOptions): Promise<vo
   printMessage(`Move ${folder} to the computer that will use it, and start \`vouchsafe run\` on it there. Keep no second copy running.`);
 }
 
-/** An unattended computer keeps its passphrase in a file, so that passphrase must not open the member's home or backups. */
+/**
+ * Reads the passphrase for the delegate's home.
+ * It must differ from the member's own, because an unattended computer keeps its passphrase in a file.
+ */
 async function delegateLock(options: CreateOptions): Promise<DocumentLock> {
   const own = await lockOf(options);
   const file = options.delegatePassphraseFile;
@@ -92,7 +99,7 @@ export async function end(which: string, options: HomeOptions): Promise<void> {
     printMessage('Some of its trades are still running. Repeat this command later to collect their coins, or keep `vouchsafe run` going.');
 }
 
-/** A name means the delegate that has not been ended, or otherwise the newest one. */
+/** Finds a delegate by number, name or address. If several have the name, prefers the active one, and otherwise the newest. */
 export async function findDelegateNumber(call: Call, which: string): Promise<number> {
   if (/^\d{1,9}$/.test(which)) return Number(which);
   const named = (await call('delegate.list', {})).filter(({ name, address }) => name === which || address === which.toLowerCase());
@@ -119,7 +126,7 @@ function printDelegate(view: DelegateView): void {
   const { number, name, state, address, payout, expires, obstacle } = view;
   const balance = view.balance === null ? 'not known while offline' : `${roundedCoins(view.balance)} coins`;
   printFields({
-    // This home cannot see whether the delegate's computer runs.
+    // Print "enrolled" rather than "working", because this home cannot see whether the delegate's computer is running.
     delegate: `${number}  ${name}  ${state === 'working' ? 'enrolled' : state}`,
     'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(view.lastTradeSeconds),
     pseudonym: address,

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe delegate ...`. */
+/**
+ * Defines `vouchsafe delegate ...`. A *delegate* is a separate home for an unattended computer. It trades for a member under one pseudonym
+ * (an account on the chain) and with a limited balance, and does not have the member's recovery phrase.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,8 @@
-/** Prints the coverage and the gaps of a period's columns, for owners and subscribers. */
+/**
+ * Formats how complete each column is in one period of a *feed*, which sells a machine's readings period by period, such as hourly.
+ * *Coverage* is the percentage of the expected values that are present.
+ * Each line also says whether the owner has promised the coverage and the longest gap, and how that promise is checked.
+ */
 import type { ColumnCoverage } from '../../sharing/listings/coverage.ts';
 import { iso } from '../formats.ts';
 

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe feed ...` and `vouchsafe source import`. */
+/**
+ * Implements `vouchsafe feed ...` and `vouchsafe source import`. A *source* collects a machine's readings, with one *series* per sensor.
+ * A *feed* sells some of these series to subscribers, as one dataset per *period*, such as an hour.
+ * A buyer can prescribe the feed's columns and conditions with a *template*.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import { roundsToZero } from '../../base/coins.ts';
@@ -50,7 +54,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     const plan = await call('feed.plan', choice);
 
     const mustAgree = template !== undefined && !options.yes;
-    // The owner must see what it agrees to, also if the output goes to a file.
+    // If the owner must agree, print the plan as a warning, so that it is visible even if the output is redirected to a file.
     const show = options.dryRun ? print : mustAgree ? warn : printMessage;
     if (template)
       show(...leavingLines(template, choice), `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`);
@@ -67,6 +71,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
   });
 }
 
+/** Lists which readings a feed with a template will send, to whom, and at what price. */
 function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template, choice: FeedChoice): string[] {
   const { price, admits, needsApproval } = choice;
   const rule = (take: string | undefined) =>
@@ -184,6 +189,7 @@ export async function approve(name: string, buyer: string, options: HomeOptions 
   warnIfIdle(feed, options);
 }
 
+/** Makes a single dataset from a time range of a source's readings. */
 export async function importStretch(
   source: string,
   options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'columnTake' | 'pseudonym' | 'every' | 'take'> &

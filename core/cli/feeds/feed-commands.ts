@@ -1,4 +1,8 @@
-/** Defines `vouchsafe feed ...` and `vouchsafe source import`. */
+/**
+ * Defines `vouchsafe feed ...` and `vouchsafe source import`. A *source* collects a machine's readings, with one *series* per sensor.
+ * A *feed* sells some of these series to subscribers, as one dataset per *period*, such as an hour.
+ * The commands are implemented in feed-actions.ts.
+ */
 import { Command, Option } from 'commander';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';

@@ -1,4 +1,8 @@
-/** Reads the options of the commands on feeds. */
+/**
+ * Parses and validates the options of `vouchsafe feed add` and `feed change`. A *feed* sells a machine's readings period by period, such as
+ * hourly, with one column per sensor *series*. Its *promises* are conditions that each period must meet, such as a range of values. A
+ * buyer's *template* can fix the columns, period and promises.
+ */
 
 import { Option } from 'commander';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -59,7 +63,7 @@ const given = <Value>(text: string | undefined, read: (text: string) => Value) =
 
 const templateFile = async (path: string) => readTemplate(await textFile(path, say`the template`));
 
-/** Returns the choice without its columns, which need the source's series. */
+/** Parses the settings of a new feed, except for its columns. Parsing those needs the source's list of series (see `parseColumns`). */
 export async function parseFeedChoice(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
   if (options.template === undefined) return ownChoice(name, options, durationArgument(options.period ?? '', '--period'));
   if (options.zone !== undefined && (options.hours ?? options.daysOff ?? options.from) === undefined)
@@ -96,7 +100,7 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
   };
 }
 
-/** Returns the change without its added columns, which need the source's series. */
+/** Parses the changes to a feed, except for added columns. Parsing those needs the source's list of series (see `parseColumns`). */
 export async function parseFeedChange(options: ChangeOptions) {
   return {
     ...(await parsePromises(options)),
@@ -172,7 +176,7 @@ function parseRange(text: string): FeedChoice['between'][number] {
   return { title, low: numberArgument(low, '--between'), high: numberArgument(high, '--between') };
 }
 
-/** Reads each `SERIES=TITLE`. A series' name may contain `=`, so the longest beginning that names a series counts. */
+/** Parses each `SERIES=TITLE`. A series' name may contain `=`, so the series is the longest prefix that names one. */
 export async function parseColumns(
   call: Call,
   source: string,

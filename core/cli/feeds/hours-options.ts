@@ -1,16 +1,19 @@
-/** Reads the options for a feed's working hours. */
+/**
+ * Parses the options `--hours`, `--days-off` and `--zone` of the `feed` commands, which sell a running machine's readings.
+ * These options say when the machine works, so that missing readings at other times raise no alarm.
+ */
 import { readDaysOff, readShifts } from '../../dataset/typed/hours.ts';
 import { allWeek, DAYS_OFF_MAX, SHIFTS_MAX, type WorkingHours } from '../../dataset/working-hours.ts';
 import { argumentInvalid, zoneArgument } from '../arguments.ts';
 
-/** False removes the hours or the days. */
+/** A value is false for `--no-hours` or `--no-days-off`, which remove the setting. */
 export interface HoursOptions {
   readonly hours?: readonly string[] | false;
   readonly daysOff?: readonly string[] | false;
   readonly zone?: string;
 }
 
-/** What the options leave out stays as in `before`. */
+/** Returns the working hours that result from the options, or null for none. Omitted options keep their values from `before`. */
 export function hoursOf({ hours, daysOff, zone }: HoursOptions, before: WorkingHours | null): WorkingHours | null {
   const kept = hours === false ? null : before;
   if (!hours && !daysOff && kept === null) return null;

@@ -1,4 +1,8 @@
-/** Matches a source's series to the columns of a template. It asks the user for each match and unit that the options do not give. */
+/**
+ * A buyer's *template* lists the columns and units that it wants from a machine. This module lets the machine's owner choose the *series*
+ * (one sensor's readings) that fills each column. It uses the command's options first, and asks at the terminal for any missing series or
+ * unit. If it cannot ask, it throws an error that shows the options to add.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
@@ -73,7 +77,7 @@ export async function templateColumns(
   return template.columns.map((column) => ({ series: chosen.get(column) ?? null, title: column.title, ...answersOf(column) }));
 }
 
-/** Returns null if the user names no unit. */
+/** Asks for the unit of a series. Returns null if the user names none. */
 async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Promise<string | null> {
   const question = `${english(unitStatement(column, series.name))} Is that right? Its last value is ${lastValue(series)}.`;
   warn(`The source does not show the unit of "${series.name}".`);
@@ -131,7 +135,7 @@ function unmatched(columns: readonly TemplateColumn[], suggested: readonly (Sour
   );
 }
 
-/** Returns null if an optional column stays empty. */
+/** Asks which series fills a column. Returns null if the user leaves an optional column empty. */
 async function askForSeries(
   column: TemplateColumn,
   all: readonly SourceSeriesView[],
@@ -162,7 +166,10 @@ function listSeries(typed: string, all: readonly SourceSeriesView[]): void {
 const lastValue = ({ last, unit }: SourceSeriesView) => `${last} ${unit ?? ''}`.trim();
 const seriesLine = (series: SourceSeriesView) => `${series.name} (last value: ${lastValue(series)})`;
 
-/** Users paste this into a shell, and another member wrote the titles. With its own flag, no value can pass for an option. */
+/**
+ * Formats options for the user to paste into a shell.
+ * Another member wrote the titles, so each value is quoted and gets its own flag, and cannot be mistaken for an option.
+ */
 function flags(flag: string, values: readonly string[]): string {
   return values.map((value) => `${flag} ${shellWord(value)}`).join(' ');
 }

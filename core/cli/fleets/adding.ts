@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet add`. It checks the feed, subscribes or accepts the invitation, and then names the machine. */
+/**
+ * Implements `vouchsafe fleet add`. A *fleet* collects the readings of many similar machines in one table of a buyer.
+ * Each machine's owner publishes its readings as a *feed*.
+ * The command checks that a feed fits the fleet, subscribes to it or accepts its owner's invitation, and then adds it under a machine name.
+ */
 
 import { existsSync } from 'node:fs';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -23,7 +27,10 @@ interface AddOptions extends AcceptingOptions, Partial<Record<'budget' | 'from' 
   readonly replace?: boolean;
 }
 
-/** Reads a feed's id or link, or the file of its invitation. A broken link is no file name, because an error would show its secret. */
+/**
+ * Parses a feed's id or link, or reads an invitation file.
+ * Text that resembles a link is not opened as a file, because the resulting error would print the link's secret.
+ */
 export async function feedArgument(typed: string): Promise<{ listing: string; invitation?: string }> {
   if (/vouchsafe:|[0-9a-f]{64}/i.test(typed) && !existsSync(typed)) return { listing: typed };
   const invitation = await textFile(typed, verbatim('the invitation'));

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet ...`, apart from `add`. */
+/**
+ * Implements the `vouchsafe fleet` commands that create and manage a fleet. `fleet add` is in adding.ts.
+ * A *fleet* collects the readings of many similar machines in one table of a buyer.
+ * Its *template* tells the machines' owners which columns, units and conditions their data must have.
+ */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';

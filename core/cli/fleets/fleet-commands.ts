@@ -1,4 +1,7 @@
-/** Defines `vouchsafe fleet ...`. */
+/**
+ * Defines `vouchsafe fleet ...`. A *fleet* collects the readings of many similar machines in one table of a buyer. Each machine's owner
+ * sends its readings as a *feed*, period by period. The fleet's *template* prescribes the columns, units and conditions of these feeds.
+ */
 
 import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';

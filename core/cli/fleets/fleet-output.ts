@@ -1,4 +1,8 @@
-/** Prints fleets and their machines. */
+/**
+ * Prints the results of the `vouchsafe fleet` commands.
+ * A *fleet* collects the readings of many similar machines in one table, and its *template* prescribes their columns and expected ranges.
+ * Data arrives in *periods*, such as hours. A machine's *findings* are the periods that were out of range, incomplete or skipped.
+ */
 
 import { roundedCoins, roundsToZero } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
@@ -59,7 +63,7 @@ function describeColumn({ title, unit, optional }: TemplateColumn): string {
   return notes.length === 0 ? title : `${title} (${notes.join(', ')})`;
 }
 
-/** A message that several machines share is printed once. */
+/** Prints a table of the machines, followed by their messages. A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const hasCosts = machines.some(({ spent, budgetLeft }) => budgetLeft !== null || !roundsToZero(spent));
   const header = ['machine', 'health', 'last arrival', 'delivered', ...(hasCosts ? ['spent', 'budget left'] : []), 'subscription'];
@@ -78,7 +82,7 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
   }
 }
 
-/** A machine whose data flows can still need attention. It must not show as merely working. */
+/** Returns a machine's state together with any urgent finding, because a machine that delivers data can still need attention. */
 function describeState({ health, findings }: FleetMachineView): string {
   const state = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
   const urgent = findings.find(({ needsAttention }) => needsAttention);

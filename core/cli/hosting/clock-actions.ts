@@ -1,4 +1,7 @@
-/** Implements `vouchsafe clock`. */
+/**
+ * Implements `vouchsafe clock show|confirm`. If this computer's date jumps far ahead, Vouchsafe does not trust it at once, because a wrong
+ * date could make it delete data too early. These commands show such a jump, and let the user confirm that the date is right.
+ */
 import { join } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';

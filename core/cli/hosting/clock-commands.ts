@@ -1,4 +1,7 @@
-/** Defines `vouchsafe clock`. */
+/**
+ * Defines `vouchsafe clock show|confirm`. If this computer's date jumps far ahead, Vouchsafe does not trust it at once, because a wrong
+ * date could make it delete data too early. These commands let the user check and confirm the date.
+ */
 import { Command } from 'commander';
 
 const actions = () => import('./clock-actions.ts');

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe storage-node init` and `network upgrade --storage-node`. */
+/**
+ * Implements `vouchsafe storage-node init` and `network upgrade --storage-node`, which create a storage node and add it to a network.
+ * A storage node, called a *proxy* in the code, stores encrypted datasets and delivers them to buyers.
+ * The *threshold* is the number of storage nodes that a delivery needs.
+ */
 
 import { join } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -13,7 +17,7 @@ import { addResult, print, printFields } from '../output.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import { parseReach, type ReachOptions } from './reach-options.ts';
 
-/** Makes the home of a proxy. */
+/** Creates the home of a new storage node. */
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
   const { proxy, networkSigner } = await createProxy({
     home: options.home,
@@ -35,7 +39,7 @@ export interface ChangeOptions extends HomeOptions {
   readonly threshold?: string;
 }
 
-/** Deploys a new market with the changed set of proxies. */
+/** Adds or retires storage nodes. This deploys a new market contract with the changed set of nodes. */
 export async function change(options: ChangeOptions): Promise<void> {
   const wanted = {
     join: await Promise.all((options.proxy ?? []).map(proxyFileAt)),

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe storage-node ...`: run or create a storage node, and choose where it keeps files. */
+/**
+ * Defines `vouchsafe storage-node ...`: run or create a storage node, and choose where it keeps files.
+ * A storage node, called a *proxy* in the code, stores encrypted datasets and delivers them to buyers.
+ */
 import { Command } from 'commander';
 import { bucketOptions } from '../bucket-options.ts';
 import { metricsOption } from './metrics-option.ts';

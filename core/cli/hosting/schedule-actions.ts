@@ -1,4 +1,7 @@
-/** Implements `vouchsafe backup schedule ...`, and makes the scheduled backups of the commands that run services. */
+/**
+ * Implements `vouchsafe backup schedule ...`, with which an operator sets up regular backups of a network's services. These commands only
+ * store the schedule. The backups are made by the command that runs the services, such as `network start`, through `followSchedules`.
+ */
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -78,7 +81,10 @@ async function findBackupCommand(home: string): Promise<string> {
   throw argumentInvalid(`${home} is neither a network's folder nor the home of a PKG or a storage node`);
 }
 
-/** Follows the schedules of `homes` until the scheduler closes. The longest chain among `running` goes into a network's backup. */
+/**
+ * Makes the scheduled backups of `homes` until the scheduler closes.
+ * A network's backup includes the longest copy of the blockchain among the `running` validators.
+ */
 export function followSchedules(
   homes: readonly string[],
   running: readonly Running[],

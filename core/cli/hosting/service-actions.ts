@@ -1,4 +1,8 @@
-/** Implements `vouchsafe validator|pkg|storage-node`. */
+/**
+ * Implements the commands that run a network's services: `vouchsafe validator` keeps the blockchain, `storage-node` (a *proxy*) stores
+ * encrypted data, and `pkg` (the private key generator) enrols members and issues their keys. This file also implements the operator's
+ * commands `member ...`, which decide on applications, and `judge`, which checks the data of a sale.
+ */
 
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -31,7 +35,7 @@ export async function serveUntilStopped(
   next: () => Promise<readonly string[]> = async () => [],
 ): Promise<void> {
   const lock = await lockOf(options);
-  // `validator --home` is a list, and a validator has no backups.
+  // The folder to back up. There is none for `validator`, whose `--home` is a list and which has no backups.
   const folder = 'home' in options && typeof options.home === 'string' ? options.home : undefined;
   const metrics = await serveMetrics(options, folder);
   const log: ServiceLog = ({ event, data }) => printEvent(event, data ?? {});
@@ -185,7 +189,10 @@ interface Approved extends Pick<ApplicationView, 'applicationId' | 'state'> {
   needsRepeat?: boolean;
 }
 
-/** Approves all applications before it waits for any member's enrolment. */
+/**
+ * Approves applications for membership, and grants any starting coins.
+ * It approves all of them before it waits for any member to enrol and receive the coins.
+ */
 export async function approve(
   texts: readonly string[],
   options: OperatorOptions & { readonly reason: string; readonly coins?: string; readonly wait?: boolean },
@@ -255,7 +262,7 @@ export async function decideName(
   });
 }
 
-/** Approves or refuses a member's further role. */
+/** Approves or refuses a member's request for an additional role, owner or buyer. */
 export async function decideRole(
   text: string,
   name: string,
@@ -295,7 +302,7 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
   });
 }
 
-/** Compares two datasets. */
+/** Compares two datasets, so that the operator can check whether exclusively sold data was sold again. */
 export async function compare(first: string, second: string, options: OperatorOptions): Promise<void> {
   const datasets = [id32(first, 'dataset'), id32(second, 'dataset')] as const;
   await withOperator({ ...options, home: options.networkHome }, async (call) => {

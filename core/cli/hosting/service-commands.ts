@@ -1,4 +1,8 @@
-/** Defines `vouchsafe validator|pkg|storage-node`, which run services without a window, and the operator's `member` and `judge`. */
+/**
+ * Defines the commands that run a network's services on a server: `vouchsafe validator` keeps the blockchain, `storage-node` stores
+ * encrypted data, and `pkg` (the private key generator) enrols members and issues their keys.
+ * It also defines the operator's commands `member`, which manages applications, and `judge`, which checks the data of a sale.
+ */
 
 import { Command } from 'commander';
 import { alsoUnder } from '../command-names.ts';

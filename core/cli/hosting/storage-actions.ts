@@ -1,4 +1,7 @@
-/** Implements `vouchsafe storage-node storage ...`. */
+/**
+ * Implements `vouchsafe storage-node storage show|s3|disk`. A storage node, called a *proxy* in the code, keeps encrypted datasets on its
+ * own disk or in an S3-compatible bucket. These commands show the location, or move the files to another one.
+ */
 import { join } from 'node:path';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';

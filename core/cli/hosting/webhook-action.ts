@@ -1,4 +1,7 @@
-/** Implements `vouchsafe webhook ...`. The URL is a secret, so it never comes from an argument. */
+/**
+ * Implements `vouchsafe webhook ...`, which configures a URL to which Vouchsafe posts when a problem begins or ends.
+ * It works for a member's home and for an operator's folder. The URL is a secret, so it is never taken from a command argument.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
@@ -16,7 +19,7 @@ interface WebhookOptions extends HomeOptions {
 }
 
 export async function webhook(action: WebhookChange['action'] | 'show', options: WebhookOptions): Promise<void> {
-  // One descriptor may supply both secrets, and the passphrase comes first.
+  // Read the passphrase before the URL, because one file descriptor may supply both in that order.
   await lockOf(options);
   const url = action === 'set' ? await readUrl(options) : undefined;
   const isOperator = existsSync(join(options.home, 'operator'));

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe webhook ...`. */
+/**
+ * Defines `vouchsafe webhook ...`, which configures the URL of a chat or monitoring service.
+ * Vouchsafe posts to that URL when a problem begins or ends.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

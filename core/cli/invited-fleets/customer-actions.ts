@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet customers|withdraw|readmit`. */
+/**
+ * Implements `vouchsafe fleet customers|withdraw|readmit`.
+ * A machine maker invites its *customers* to send their machines' readings to its *fleet*, one table for all machines.
+ * With these commands, the maker lists the invited customers, withdraws an invitation, or lets a removed machine join again.
+ */
 import { english } from '../../base/sentence.ts';
 import { type CustomerMachineView, type CustomerView, customerName } from '../../operations/invited-fleets.ts';
 import { argumentInvalid } from '../arguments.ts';
@@ -58,7 +62,8 @@ function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions)
   const { customer, state, machines, machinesMax, secondUses, admissionId } = view;
   print(`${customer}  ${state}  limit of machines: ${machinesMax}`, ...machines.map(machineLine));
   if (secondUses.length === 0 || state === 'withdrawn') return;
-  // Without the node's folder, the old admission would stay open, and the new file would have none.
+  // If the invitation also admits its user to the network, suggest `--network-home`.
+  // Without it, the old admission would stay valid, and the new file would have none.
   const admitting = admissionId === null ? '' : ' --network-home DIR';
   const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again${admitting} --out FOLDER`, home);
   print(`  SECOND USE by ${secondUses.join(', ')}. No machines were added for this second user.`);

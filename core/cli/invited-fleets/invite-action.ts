@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet invite`. It is safe to repeat: a file that still works stays as it is. */
+/**
+ * Implements `vouchsafe fleet invite`. A machine maker runs it to write one invitation file per customer, which asks for that customer's
+ * machine readings for the maker's *fleet*, one table for all machines. If the maker runs the network, the file can also admit the customer
+ * as a member. The command is safe to repeat, because it keeps any file that is still valid.
+ */
 import { resolve } from 'node:path';
 import { type Invitee, readInvitees } from '../../adapters/import/invitee-list.ts';
 import { textFile } from '../../adapters/system/text-file.ts';

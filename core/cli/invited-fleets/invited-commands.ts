@@ -1,4 +1,8 @@
-/** Defines the commands of invited fleets: `vouchsafe fleet invite|customers|withdraw|readmit` and `fleet supply|supplied`. */
+/**
+ * Defines the commands for filling a *fleet*, a table with the readings of many similar machines, by invitation.
+ * The machines' *maker* uses `vouchsafe fleet invite|customers|withdraw|readmit` to manage the invitations.
+ * Each *customer* uses `fleet supply|supplied` to accept an invitation and send its machines' readings.
+ */
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';

@@ -1,4 +1,8 @@
-/** Matches the series of a customer's machine to a fleet's template, and shows what would leave. */
+/**
+ * Used when a customer sets up a machine to send readings to its maker.
+ * The maker's *template* lists the wanted columns, and the customer chooses a *series* (one sensor's readings) for each.
+ * This module collects that choice, shows which data would be sent, and asks the customer to agree.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -14,10 +18,16 @@ import { canAsk, confirms } from '../questions.ts';
 
 export type MatchFlags = Omit<MatchOptions, 'source'>;
 
-/** The flags of a command are for its first machine. The others follow that one. */
+/**
+ * Returns the options for the machine at `index`.
+ * Column options apply only to a command's first machine, and later machines follow its choice.
+ */
 export const flagsFor = (place: number, options: MatchFlags): MatchFlags => (place === 0 ? options : { yes: options.yes === true });
 
-/** Takes the flags first, and then the customer's choice for an earlier machine. It asks for the rest. */
+/**
+ * Chooses a series for each column.
+ * It uses the command's options first, then the customer's choice for an earlier machine, and asks the user for the rest.
+ */
 export async function matchMachine(
   call: Call,
   columns: readonly TemplateColumn[],
@@ -63,7 +73,10 @@ export function leavingLines({ columns, cadence }: Template, machine: string, ma
   return [`What is sent from the machine ${machine}:`, ...lines];
 }
 
-/** The user must see what it agrees to, also if the output goes to a file. */
+/**
+ * Shows what would be sent, and throws unless the user agrees or has given `--yes`.
+ * The lines are printed as a warning, so that they are visible even if the output is redirected.
+ */
 export async function requireAgreement(machine: string, lines: readonly string[], question: string, { yes }: MatchFlags): Promise<void> {
   if (yes) return printMessage(...lines);
   warn(...lines);

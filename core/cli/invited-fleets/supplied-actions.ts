@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet supplied ...`. */
+/**
+ * Implements `vouchsafe fleet supplied ...`.
+ * A customer *supplies* a machine maker's *fleet* by sending its machines' readings to the maker's table.
+ * These commands list, pause, resume or end the sending, confirm it after a restore, and answer the maker's request for new columns.
+ */
 import type { SupplyView } from '../../operations/invited-fleets.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { argumentInvalid } from '../arguments.ts';
@@ -57,6 +61,7 @@ export async function confirm(fleet: string, options: HomeOptions): Promise<void
   report(await withMember(options, (call) => call('supply.confirm', { supply: nameArgument(fleet) })), options);
 }
 
+/** Lets the customer choose a sensor for each column that the maker has added, or decline the column. */
 export function answer(fleet: string, names: readonly string[], options: HomeOptions & MatchFlags): Promise<void> {
   return withMember(options, async (call) => {
     let view = await findSupply(call, fleet);
@@ -65,7 +70,7 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
       names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
     if (chosen.length === 0) printMessage('The maker has asked for no new column that you need to decide on.');
     for (const [place, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
-      // A decision against a column holds for all these machines.
+      // Unlike the other column options, `--without` applies to all chosen machines.
       const flags = { ...flagsFor(place, options), without: options.without?.filter((title) => unanswered.includes(title)) ?? [] };
       const isNamed = (title: string) => options.columns?.some((text) => text === title || text.endsWith(`=${title}`));
       const isOpen = (title: string) => unanswered.includes(title) || (isNamed(title) && present.some((each) => each.title === title));

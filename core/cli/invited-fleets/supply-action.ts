@@ -1,4 +1,8 @@
-/** Implements `vouchsafe fleet supply`. It compares the code, joins the network if needed, and adds the machines. */
+/**
+ * Implements `vouchsafe fleet supply`, with which a customer accepts a machine maker's invitation to send readings to the maker's *fleet*,
+ * one table for all machines. The command first checks the code that the maker gives by phone, which shows that the invitation is genuine.
+ * It then joins the network if needed, and adds the customer's machines.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
@@ -60,7 +64,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
     printMessage(...lines);
     const code = options.code ?? (await askForCode(fleet.maker));
     requireMakerCode(fleet.maker, code);
-    // An admission grants both roles. Without one, the operator is asked only for the role that the fleet needs.
+    // An admission, which is the operator's advance approval, grants both roles. Without one, apply only for the role that the fleet needs.
     await join({ ...options, network: typed, networkCode: code, roles: admission ? ['owner', 'buyer'] : ['owner'] }, { forShare: true });
     if (code !== undefined) options.code = code;
   }
@@ -79,7 +83,9 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   });
 }
 
-/** Returns the last code that was typed. A wrong one is asked for again, because the sender is still on the phone. */
+/**
+ * Asks for the maker's code, and returns the last one typed. After a wrong code it asks again, because the sender is still on the phone.
+ */
 async function askForCode(maker: Hex): Promise<string | undefined> {
   let code =
     (await ask(
@@ -93,7 +99,7 @@ async function askForCode(maker: Hex): Promise<string | undefined> {
   return code;
 }
 
-/** Reads the maker's letter first, because it may have a new column. */
+/** Finds a supplied fleet by name or id. It first fetches the maker's latest message, which may ask for a new column. */
 export async function findSupply(call: Call, typed: string): Promise<SupplyView> {
   const [view] = await call('supply.refresh', { supply: nameArgument(typed) });
   return view as SupplyView;
@@ -116,6 +122,7 @@ async function accept(call: Call, invitation: string, options: SupplyOptions & {
   return findSupply(call, view.supplyId);
 }
 
+/** Writes an invitation for one of the customer's delegates (a home on an unattended computer), which then supplies the fleet. */
 async function handOver(call: Call, { supplyId }: SupplyView, options: SupplyOptions): Promise<void> {
   const path = resolve(options.out ?? '');
   if (existsSync(path) && fleetInvitationIn(await textFile(path, verbatim('the file for --out')))?.mandate === undefined)
@@ -172,7 +179,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
   return view;
 }
 
-/** A new home has no source yet. */
+/** Throws if the home lacks the named source (a connection to a machine), as a newly created home does. */
 async function requireReadings(call: Call, view: SupplyView, { source, home, dryRun }: Adding): Promise<void> {
   if ((await call('source.list', {})).some(({ name }) => name === source)) return;
   throw new AppError('SOURCE_UNKNOWN', {
@@ -201,7 +208,7 @@ function planLines({ fromMs, warnings }: SharePlanView): string[] {
   ];
 }
 
-/** What holds for every machine. */
+/** Returns the lines that apply to all machines: who can read the data, the terms of use, and what becomes public. */
 function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
   const becomesPublic = plan.becomesPublic.map((sentence) => `  ${english(sentence)}`);
   return [english(plan.readers.text), ...termsLines(terms), 'What becomes public:', ...becomesPublic, ...limitLines(plan)];

@@ -1,4 +1,8 @@
-/** Prints what a customer supplies to a fleet, and its next steps. */
+/**
+ * Prints the output of `vouchsafe fleet supply` and `fleet supplied`.
+ * With these commands, a customer sends its machines' readings to their maker's *fleet*, one table for all machines.
+ * The output shows what the maker's invitation asks for, the state of each machine, and what to do next.
+ */
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -32,7 +36,7 @@ export function stopLine({ supplyId }: SupplyView, machine: string, home: string
   return `To stop sending at any time, run: ${command(`fleet supplied end ${supplyId} ${shellWord(machine)}`, home)}`;
 }
 
-/** Sets the exit status if the last step with the storage nodes has failed. */
+/** Prints a supplied fleet and its machines. Sets the exit status to 1 if the last exchange with the storage nodes has failed. */
 export function printSupply(view: SupplyView, home: string): void {
   const { supplyId, fleet, from, state, machines, obstacle } = view;
   print(`${fleet}  ${state}  ${from === null ? '' : `for ${JSON.stringify(from)}  `}${supplyId}`, ...machines.map(machineLine));

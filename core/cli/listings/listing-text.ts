@@ -1,4 +1,7 @@
-/** Prints the price and the promises of a listing. */
+/**
+ * Formats a *listing* for the command line: its price, what the owner promises about the data, and its buyers. A listing is a catalogue
+ * entry with a price. It sells either one dataset, or a *feed*, which delivers a machine's readings period by period.
+ */
 
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe backup` and `vouchsafe identity restore`. */
+/**
+ * Implements `vouchsafe backup save|check|restore`, which work with an encrypted backup file of a member's home or of a network's services.
+ * It also implements `vouchsafe identity restore`, which needs no backup: it fetches a member's datasets and trades from the network, using
+ * the recovery phrase.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { documentFile } from '../../adapters/home/home-store.ts';
@@ -112,7 +116,10 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
   if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
 }
 
-/** Prints the progress from the moment at which the home is usable. It goes to standard error, because scripts read the report. */
+/**
+ * Returns a listener that prints the progress of restoring older data, once the home is usable.
+ * It prints to standard error, because scripts read the report on standard output.
+ */
 function progressPrinter(home: string): (progress: RestoreProgress) => void {
   let last: string | undefined;
   return ({ step, done, total }) => {

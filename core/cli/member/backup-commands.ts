@@ -1,4 +1,8 @@
-/** Defines `vouchsafe backup` and `vouchsafe identity restore`. */
+/**
+ * Defines `vouchsafe backup ...`, which saves, checks, restores and schedules encrypted backup files.
+ * It also defines `vouchsafe identity restore`, which fetches a member's datasets and trades from the network without a backup.
+ * In the help texts, *PKG* is the network's key service.
+ */
 import { Command } from 'commander';
 
 const actions = () => import('./backup-actions.ts');

@@ -1,4 +1,7 @@
-/** Runs and prints the connection test, for `vouchsafe join` and `vouchsafe status`. */
+/**
+ * Tests whether this computer can reach a network's services, for `vouchsafe join` and `vouchsafe status`.
+ * If it cannot, the output gives the cause, a remedy, and possibly a text to send to the user's IT department.
+ */
 import { join } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -26,7 +29,10 @@ export async function testBeforeJoining(networkFile: string, { mustPass }: { rea
   );
 }
 
-/** The command tests by itself, because the `vouchsafe run` that holds the home may be an older version. */
+/**
+ * Tests the connection to a home's network.
+ * The test runs in this process, because a running `vouchsafe run`, which normally does a command's work, may be an older version.
+ */
 export async function testHome(home: string): Promise<ConnectionTestView> {
   return testFile(await textFile(join(home, networkFileName), say`the network file in this home`));
 }

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe fees`. */
+/**
+ * Implements `vouchsafe fees`, which shows or changes the highest fee that a member will pay for one transaction.
+ * Fees arise only if the network uses an external blockchain.
+ */
 import { formatCoins } from '../../base/coins.ts';
 import { parseCoins } from '../arguments.ts';
 import { addResult, print } from '../output.ts';

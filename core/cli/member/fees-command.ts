@@ -1,4 +1,6 @@
-/** Defines `vouchsafe fees`, which shows and changes the fee limit. */
+/**
+ * Defines `vouchsafe fees`, which shows or changes the highest fee that a member will pay for one transaction on an external blockchain.
+ */
 import type { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe activity|history|people|outbox`. */
+/**
+ * Implements the commands that show a member's past and pending actions.
+ * `vouchsafe activity` lists the events of one offer, and `history` those of all the member's trades.
+ * `people` lists and names other members, and `outbox` lists the transactions that are not yet recorded on the chain.
+ */
 
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
@@ -110,7 +114,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
   });
 }
 
-/** Gives an address a name. Without `typed`, removes its name. */
+/** Gives an address a private name, which is stored only in this home. Without `typed`, removes the name. */
 export async function namePerson(typedAddress: string, typed: string | undefined, options: HomeOptions): Promise<void> {
   const address = addressArgument(typedAddress);
   const name = visibleLine(typed ?? '').trim();

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe identity name`. */
+/**
+ * Implements `vouchsafe identity name`. Members trade under *pseudonyms*, which are accounts on the chain.
+ * This command asks the network's operators to confirm a company name for one pseudonym, or for a *delegate* (the member's home on an
+ * unattended computer). The name is public and permanent, so the command first shows what it reveals.
+ */
 import { english } from '../../base/sentence.ts';
 import type { NamingView } from '../../operations/naming.ts';
 import { argumentInvalid } from '../arguments.ts';

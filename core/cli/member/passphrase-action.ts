@@ -1,4 +1,7 @@
-/** Implements `vouchsafe passphrase change`. */
+/**
+ * Implements `vouchsafe passphrase change`, which replaces the passphrase that unlocks a home, or all homes in the folder of a node or
+ * network. The keys inside stay the same, and so do the passphrases of backups.
+ */
 import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { changePassphrase } from '../../services/backup/passphrase-change.ts';
 import { argumentInvalid } from '../arguments.ts';

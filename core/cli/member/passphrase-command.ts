@@ -1,4 +1,6 @@
-/** Defines `vouchsafe passphrase`. */
+/**
+ * Defines `vouchsafe passphrase change`, which replaces the passphrase that unlocks the encrypted folder of a member, a node or a network.
+ */
 import { Command } from 'commander';
 
 export function passphraseCommand(): Command {

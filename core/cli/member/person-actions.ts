@@ -1,4 +1,8 @@
-/** Implements `vouchsafe join` and `vouchsafe identity`. */
+/**
+ * Implements `vouchsafe join` and `vouchsafe identity ...`. To join, a user creates a home and applies to the network's key service (PKG).
+ * An operator approves the application, unless the user's invitation has an *admission*, which is an approval in advance.
+ * The member then *enrols* pseudonyms, which registers the accounts under which it trades on the chain.
+ */
 
 import { readPhrase } from '../../adapters/home/passphrase-input.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -34,7 +38,7 @@ interface ApplicantOptions {
 }
 
 interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
-  /** Without a name, a restore takes the application that the network knows. */
+  /** May be omitted when restoring an identity, which then uses the application that the network already has. */
   readonly name?: string;
   readonly network: string;
   readonly networkCode?: string | undefined;
@@ -42,7 +46,10 @@ interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
   readonly phraseFd?: string;
 }
 
-/** Creates a home and applies for membership. With `forShare`, the share's own steps enrol, and report the state. */
+/**
+ * Creates a home and applies for membership. `forShare` is for callers that accept an invitation to shared data.
+ * They enrol the pseudonyms and report the state themselves.
+ */
 export async function join(options: JoinOptions, { forShare = false } = {}): Promise<void> {
   const restored = options.restore || options.phraseFd !== undefined;
   const typed = options.name === undefined ? undefined : parseApplicant({ ...options, name: options.name });
@@ -86,10 +93,13 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   }
 }
 
-/** No error shows the file's code, because the user must get it in another way than the file. */
+/**
+ * Checks the code that the user got by phone against the file, to detect a forged invitation.
+ * The errors never show the right code, because the user must get it separately from the file.
+ */
 function requireComparedCode(file: JoiningFile, typed: string | undefined): void {
   const { kind, network: text } = file;
-  // The maker has signed the network file, so its code covers the network.
+  // For a machine maker's invitation, the maker's code is enough, because the maker has signed the network file in it.
   if (file.kind === 'fleet' && isSameCode(typed ?? '', makerCode(file.fleet.maker))) return;
   if (kind === 'network' && typed === undefined) return;
   const { network, signer } = readNetworkFile(text);
@@ -134,7 +144,7 @@ function printRoleRequest({ role, state, reason, undecided }: RoleRequestView, h
   if (state === 'pending') print(`After the approval, \`vouchsafe run\` adds the role. Or run: ${commandLine(adding, home)}`);
 }
 
-/** Shows the recovery phrase. No operation returns the phrase, so no window can ask for it. */
+/** Shows the recovery phrase. It is read directly from the home: no operation returns it, so that an app window cannot request it. */
 export async function showPhrase(options: HomeOptions): Promise<void> {
   const identity = await withDocuments(options, (documents) => documents.load(identityDocument));
   assert(identity !== undefined, 'an open home must have an identity');
@@ -161,7 +171,7 @@ export async function enrol(options: HomeOptions & { readonly count: string }): 
   });
 }
 
-/** Returns whether starting coins are coming. */
+/** Enrols and prints new pseudonyms. Returns whether the member has been granted starting coins. */
 async function enrolPseudonyms(call: Call, count: number, home: string): Promise<boolean> {
   const isFirst = (await call('identity.stored', {})).pseudonyms.length === 0;
   const granted = isFirst ? await call('identity.startingCoins', {}) : null;
@@ -232,7 +242,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
   }
 
   const application = () => call('identity.application', {});
-  // The error of a user whose application is missing or unconfirmed must end the command, and `ask` would catch it.
+  // Bypass `ask` if the application is missing or unconfirmed. An error must then end the command, and `ask` would catch it.
   const status = stored.applicationId === null ? await application() : await ask(application);
   if (status instanceof AppError) {
     const { applicationId, roles } = stored;

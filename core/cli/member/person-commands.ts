@@ -1,4 +1,8 @@
-/** Defines `vouchsafe join|identity|activity|history|people|outbox|queue|status`. */
+/**
+ * Defines the commands that every member needs, whether owner or buyer.
+ * `vouchsafe join` and `identity` manage the membership and its *pseudonyms*, which are the member's accounts on the chain.
+ * `activity`, `history` and `people` show past trades, `outbox` and `queue` show pending work, and `status` shows the state of the network.
+ */
 import { Command } from 'commander';
 
 const actions = () => import('./person-actions.ts');

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe queue`. */
+/**
+ * Implements `vouchsafe queue list|cancel`. Work that a member starts while the network is unreachable is queued, and is sent once the
+ * connection is back. These commands show that work, or cancel an entry before it is sent.
+ */
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { command } from '../command-hints.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe run`. */
+/**
+ * Implements `vouchsafe run`, the long-running process that does a member's background work without the desktop app.
+ * It collects readings, continues trades, and sends and receives data until it is stopped.
+ */
 import { resolve } from 'node:path';
 import { runMember } from '../../services/member/program/run/server.ts';
 import type { Call } from '../../services/member/work/member.ts';
@@ -12,7 +15,7 @@ export async function run(options: HomeOptions & MetricsOptions): Promise<void> 
   const lock = await lockOf(options);
   const home = resolve(options.home);
   const started = Promise.withResolvers<Call>();
-  // The port is taken first, so that a wrong one stops the command before any work begins.
+  // Open the metrics port first, so that an unusable port stops the command before any work begins.
   const metrics = options.metrics && (await serveMetrics(options.metrics, home, started.promise));
 
   const ended = Promise.withResolvers<void>();

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe run`. */
+/**
+ * Defines `vouchsafe run`, the long-running process that does a member's background work, such as continuing trades, without the desktop
+ * app.
+ */
 import { Command } from 'commander';
 import { metricsOption } from '../hosting/metrics-option.ts';
 

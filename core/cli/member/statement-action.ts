@@ -1,4 +1,8 @@
-/** Implements `vouchsafe statement`. */
+/**
+ * Implements `vouchsafe statement`, which shows a member's net result for each month, or the trades of one month.
+ * Trades are paid in the network's *coins*, which members settle in real money outside Vouchsafe.
+ * If the network has an exchange rate, amounts are also shown in that currency.
+ */
 
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe status`, a member's view of the network and of its own sources, feeds and subscriptions. */
+/**
+ * Implements `vouchsafe status`. It shows a member which of the network's services answer, and any warnings.
+ * It also shows whether data is flowing from the member's machines (sources), to its buyers (feeds), and from its sellers (subscriptions).
+ */
 
 import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../operations/connection.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe view`. */
+/**
+ * Implements `vouchsafe view`, which prints statistics and rows for a time range of a member's data, or exports them.
+ * The *subject* to view is a dataset, a purchase, or continuously arriving data, such as a *fleet* of machines.
+ * Continuous data is traded in *periods*, such as hours, whose states are shown too.
+ */
 import { resolve } from 'node:path';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
@@ -29,7 +33,9 @@ type View = RequestOf<'viewer.periods'>;
 
 const MEAN_DIGITS = 10;
 const FINDINGS_SHOWN = 5;
-/** With fewer steps, the first view of a short time would summarise much of the data around it. */
+/**
+ * The number of time buckets to request. With fewer, the first view of a short range would have to summarise much of the data around it.
+ */
 const BUCKETS = 1024;
 
 export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
@@ -149,7 +155,7 @@ function showRange({ axis, extent }: ViewerOutline, shown: View): void {
   print(extent === null ? 'There are no readings yet.' : `${axis === 'time' ? 'From' : 'Rows'} ${from} to ${until}`);
 }
 
-/** Returns the period's range. */
+/** Finds the period that contains `time`, prints any reason why it was not sold, and returns its time range. */
 async function showPeriod(call: Call, subject: View['subject'], outline: ViewerOutline, time: string): Promise<Omit<View, 'subject'>> {
   const period = await call('viewer.period', { subject, atMs: timeArgument(time, '--period', 'start').atMs });
   if (period === null) throw argumentInvalid(`this ${subject.kind} has no period at ${time}`);
@@ -169,7 +175,7 @@ async function showPeriods(call: Call, shown: View): Promise<void> {
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
 }
 
-/** Prints the latest periods of each machine that have missed the template, or were skipped. */
+/** Prints the latest periods of each machine that did not meet the expected ranges or completeness, or were skipped. */
 async function showFindings(call: Call, subjects: readonly View['subject'][], range: Omit<View, 'subject'>): Promise<void> {
   const all = [];
   for (const subject of subjects.filter(({ kind }) => kind === 'fleet' || kind === 'subscription')) {
@@ -202,7 +208,7 @@ async function readStatistics(call: Call, shown: View, chosen: readonly ViewerSe
 
 const ofMachine = (machine: string | undefined, text: string) => (machine === undefined ? text : `${machine}: ${text}`);
 
-/** Returns the warnings. */
+/** Prints the statistics of each chosen number series, and returns the warnings from reading them. */
 async function showStatistics(
   call: Call,
   subjects: readonly View['subject'][],

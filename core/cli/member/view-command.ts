@@ -1,4 +1,7 @@
-/** Defines `vouchsafe view`, which does what the app's viewer does. */
+/**
+ * Defines `vouchsafe view`, the command-line counterpart of the app's data viewer.
+ * It prints statistics and rows for a time range of a member's data, or exports them to a file.
+ */
 import { Argument, type Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,7 @@
-/** Warns the sender of an invitation if a newcomer elsewhere cannot reach the network. */
+/**
+ * Warns a user who writes an invitation if the network's addresses cannot be reached from elsewhere, so that the invitee would be unable to
+ * join.
+ */
 import { english } from '../../base/sentence.ts';
 import { networkIn } from '../../services/network/renewal.ts';
 import { addressWarning } from '../../sharing/address-warning.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network anchor`. */
+/**
+ * Implements `vouchsafe network anchor`. A home verifies the blocks that it reads, and remembers the newest verified block as its *anchor*.
+ * After a fork, or a restore of the network, the chain may contradict that anchor.
+ * This command shows the anchor, or resets it, so that verification starts again at the *checkpoint*, a block that the network file names.
+ */
 import { english } from '../../base/sentence.ts';
 import type { VerificationView } from '../../operations/network.ts';
 import { serviceAnchors, serviceHomesIn } from '../../services/network/service-anchors.ts';

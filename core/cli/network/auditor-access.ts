@@ -1,4 +1,7 @@
-/** Reads the auditor's file that a command gets with `--access`. */
+/**
+ * In a closed network, outsiders cannot read the blockchain. An operator can give an auditor an access file, which contains a key for
+ * reading it. This module loads that file for the commands that have the option `--access`.
+ */
 import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -7,7 +10,7 @@ import { say } from '../../base/sentence.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import { readAccessFile } from '../../sharing/access-file.ts';
 
-/** `networkFile` is the text that came with the access. */
+/** Returns the credentials and the text of the network file that the access file contains. Returns an empty object if no path is given. */
 export async function auditorAccess(path: string | undefined): Promise<{ access?: ChainAccess; networkFile?: string }> {
   if (path === undefined) return {};
   const { secret, network } = readAccessFile(await textFile(path, say`the access file`));

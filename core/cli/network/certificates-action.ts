@@ -1,4 +1,7 @@
-/** Implements `vouchsafe network certificates renew`. */
+/**
+ * Implements `vouchsafe network certificates renew`, with which an operator replaces the network's own TLS certificates.
+ * Older versions of Vouchsafe cannot connect afterwards, so the operator must first confirm that all members have updated.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';

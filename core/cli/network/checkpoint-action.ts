@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network checkpoint`. */
+/**
+ * Implements `vouchsafe network checkpoint`. A *checkpoint* is a block that the signed network file names.
+ * Members verify the chain from that block, which protects them from servers that give false answers.
+ * The command shows an operator the state of the checkpoint and any steps to take, and `--publish` sets a new one.
+ */
 import { english } from '../../base/sentence.ts';
 import { networkIn } from '../../services/network/renewal.ts';
 import { command } from '../command-hints.ts';

@@ -74,7 +74,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
-  // Some demos create all their homes in child processes, whose warnings the user does not see.
+  // Trigger any warning about new homes here, because some demos create all their homes in child processes, whose warnings the user does
+  // not see.
   notifyNewHome();
 
   const services: ChildProcess[] = [];

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe demo`. */
+/**
+ * Defines `vouchsafe demo`, which creates a temporary network on this computer, runs a whole trade on it, and prints each step.
+ * Options select other data or other scenarios.
+ */
 import { Command, Option } from 'commander';
 
 export function demoCommand(): Command {

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe network health`, whose lines are also part of `node status`. */
+/**
+ * Implements `vouchsafe network health`, which tells an operator whether trading is possible, and lists each problem with its remedy.
+ * `vouchsafe node status` prints the same lines.
+ */
 import { english } from '../../base/sentence.ts';
 import type { NetworkHealth, OutsideReach } from '../../operations/network-health.ts';
 import { addResult, formatMs, print } from '../output.ts';

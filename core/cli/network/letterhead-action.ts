@@ -1,4 +1,7 @@
-/** Implements `vouchsafe network letterhead`. */
+/**
+ * Implements `vouchsafe network letterhead`. An operator issues monthly statements of what each member owes or is owed.
+ * This command shows or changes the fixed texts on them: the issuer's details, a closing text, and each member's postal address.
+ */
 import { typedHex } from '../../base/typed-text.ts';
 import { addressLengthMax, closingLengthMax, letterheadChange } from '../../operations/statements.ts';
 import { argumentInvalid } from '../arguments.ts';

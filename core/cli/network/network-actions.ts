@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network ...`. */
+/**
+ * Implements `vouchsafe network create|start|upgrade|fund|misbehaviour|show`, with which an operator sets up and runs a network.
+ * A network's folder holds the homes of its services: the validators of its blockchain, its storage nodes (*proxies*), and its key service
+ * (*PKG*, or *authority*). Members find these services through the signed *network file*.
+ */
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -136,7 +140,7 @@ async function upgradeHere(options: HomeOptions): Promise<void> {
   await withOperator(options, (call) => call('ownNetwork.upgrade', {}));
 }
 
-/** Sends coins from the treasury. */
+/** Sends coins from the treasury, the network's own account, to an address. */
 export async function fund(account: string, coins: string, options: HomeOptions & { readonly reason?: string }): Promise<void> {
   const address = addressArgument(account);
   const wei = parseCoins(coins);
@@ -148,7 +152,7 @@ export async function fund(account: string, coins: string, options: HomeOptions 
   print(`sent ${formatCoins(wei)} coins to ${address}`);
 }
 
-/** Shows the misbehaviour that the chain has recorded. */
+/** Lists the proofs on the chain that a validator broke the consensus rules. */
 export async function showMisbehaviour(options: Readonly<Partial<Record<'home' | 'network' | 'access', string>>>): Promise<void> {
   if ((options.home === undefined) === (options.network === undefined))
     throw argumentInvalid('specify the network with either --home or --network');

@@ -1,4 +1,8 @@
-/** Defines `vouchsafe network ...`: create and run a network, fund accounts, inspect its file. */
+/**
+ * Defines `vouchsafe network ...`.
+ * Most of these commands are for operators, who create and run a network, change its services, and settle the members' accounts.
+ * The signed *network file* lists the services: the validators of the blockchain, the storage nodes, and the key service (PKG).
+ */
 
 import { Command } from 'commander';
 import { networkDefaults } from '../../base/defaults.ts';

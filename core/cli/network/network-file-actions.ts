@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network chain-nodes`. After the network file has changed, this code also reports which services lack the new file. */
+/**
+ * Implements `vouchsafe network chain-nodes`, which lists or changes the servers through which members read the blockchain.
+ * They are listed in the signed *network file*.
+ * Other commands that change that file also use `waitForServices`, which reports the services that lack the new version.
+ */
 import { changeNodes, listNodes } from '../../services/operator/changes/chain-node-change.ts';
 import { servicesBehind } from '../../services/operator/changes/proxies.ts';
 import type { Network } from '../../sharing/network-file.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe network rate`. */
+/**
+ * Implements `vouchsafe network rate`, which lists or changes what one of the network's coins is worth in a real currency.
+ * Each rate applies from a given day. The rates are stored in the signed network file, and monthly statements use them.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readNumber } from '../../dataset/typed/numbers.ts';
@@ -20,7 +23,7 @@ interface RateOptions extends HomeOptions {
 export async function rate(options: RateOptions): Promise<void> {
   const { home } = options;
   const change = parseRateChange(options);
-  // Only an operator's file is renewed here. Renewing a member's file needs the member's passphrase.
+  // Fetch the latest network file only for an operator. Updating a member's copy would need the member's passphrase.
   if (change === null) return printRates((await (existsSync(join(home, 'operator')) ? renewedNetwork : networkIn)(home)).network.rates);
   const { isNew } = await withOperator(options, (call) => call('ownNetwork.changeRate', { change }));
   const { network } = await networkIn(home);

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network reconcile`. */
+/**
+ * Implements `vouchsafe network reconcile`. If an operator restores the network from a backup, the chain loses its latest records and
+ * payments. A member runs this command to compare its home with the restored network, repeat what was lost, and list the received data that
+ * is now unpaid. The member may first have to accept the network's older network file.
+ */
 import { resolve } from 'node:path';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
@@ -25,7 +29,7 @@ export const reconciliationLabels: Record<ReconciliationView['state'], string> =
 export async function reconcile(options: ReconcileOptions): Promise<void> {
   const { view, isOnline } = await withMember(options, async (call) => {
     if (options.file !== undefined) await call('reconciliation.useFile', { path: resolve(options.file) });
-    // This reads the chain, and so finds a loss.
+    // Asking for the status reads the chain, which detects whether blocks were lost.
     const { online } = await call('network.status', {});
     if (options.accept !== undefined) await call('reconciliation.accept', { code: options.accept });
     if ((await call('reconciliation.get', {})).state === 'checking') await call('reconciliation.run', {});

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network settlement`. */
+/**
+ * Implements `vouchsafe network settlement`. Members trade in the network's coins, and settle each month in real money outside Vouchsafe.
+ * This command shows the operator what each member owes or is owed, marks amounts as paid, and saves statements.
+ * A member is identified by the id of its application for membership.
+ */
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';

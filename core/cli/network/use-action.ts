@@ -1,4 +1,7 @@
-/** Implements `vouchsafe network use`. */
+/**
+ * Implements `vouchsafe network use`, which gives a home a newer *network file*, the signed list of the network's services.
+ * Members normally receive updates automatically, and need this command if the network has moved and its old address does not answer.
+ */
 import { resolve } from 'node:path';
 import { addResult, print } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';

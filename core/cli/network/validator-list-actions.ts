@@ -1,4 +1,8 @@
-/** Implements `vouchsafe network validators ...`. */
+/**
+ * Implements `vouchsafe network validators list|add|remove|replace`. *Validators* are the servers that vote on the chain's blocks, and are
+ * organized in groups. Each change of the validators begins a new *epoch*.
+ * It should be followed by a new *checkpoint*, the block from which members verify the chain.
+ */
 import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';

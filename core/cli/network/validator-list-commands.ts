@@ -1,4 +1,7 @@
-/** Defines `vouchsafe network validators ...`, which lists and changes validators. */
+/**
+ * Defines `vouchsafe network validators ...`, with which an operator lists and changes the *validators*: the servers that store the
+ * blockchain and vote, in groups, on new blocks.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe verify`. */
+/**
+ * Implements `vouchsafe verify`, which checks that a block is final without trusting the server that supplies it.
+ * The block's *certificate* must have signatures from a quorum of validator groups.
+ * The check relies on the chain's genesis document, and on the network file's checkpoint if one is given.
+ */
 
 import { BlockClient } from '../../adapters/chain/block-client.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';

@@ -1,4 +1,7 @@
-/** Lets a command call an operator's operations. */
+/**
+ * Connects the command line to the *operations* with which an operator manages a network, such as `ownNetwork.fund`. Operations are the
+ * named calls that the app and the commands share. This module unlocks the operator's folder, and runs them in the command's own process.
+ */
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../operations/operator.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
@@ -12,7 +15,7 @@ type Call = <Name extends OperatorOperation, Progress = ProgressView>(
   caller?: { onProgress(progress: Progress): void },
 ) => Promise<OperatorResponse<Name>>;
 
-/** Opens the operator's program for `work`, and always closes it. */
+/** Runs `work` with a function that calls operations, and closes the operator's program afterwards, even on failure. */
 export async function withOperator<Result>(
   options: HomeOptions & { readonly lock?: DocumentLock },
   work: (call: Call) => Promise<Result>,

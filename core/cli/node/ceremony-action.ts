@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node ceremony`. */
+/**
+ * Implements `vouchsafe node ceremony`.
+ * In a *ceremony*, the companies that run a network jointly create new keys for its zero-knowledge proofs, so that none of them alone can
+ * forge a proof. The command proposes a ceremony, to which each company's server (its *node*) then contributes, or cancels one.
+ */
 import { printedSteps } from '../authorities/ceremony-actions.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print } from '../output.ts';

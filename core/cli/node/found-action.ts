@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node found`. */
+/**
+ * Implements `vouchsafe node found`, with which several companies create a network together. Each company already runs a *node*, its
+ * server. One of them proposes the network with the others' node addresses, and each of the others approves. The command then prints the
+ * progress until the network is running.
+ */
 import { join } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { foundingStep } from '../../sharing/nodes/founding-progress.ts';

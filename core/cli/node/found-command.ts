@@ -1,4 +1,7 @@
-/** Defines `vouchsafe node found`. */
+/**
+ * Defines `vouchsafe node found`, with which several companies create a network together.
+ * Each of them first starts a *node*, its server for the network, and one company then runs this command with the others' addresses.
+ */
 import type { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe node invite|invitations|withdraw`. */
+/**
+ * Implements `vouchsafe node invite|invitations|withdraw`, with which an operator invites companies to its network. An invitation is a file
+ * that contains the network's addresses and an *admission*, which approves one new member in advance and works only once.
+ */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -29,7 +32,7 @@ interface InviteOptions extends HomeOptions, Partial<Record<'for' | 'list' | 'co
 type Planned = Invitee & { readonly path: string };
 type Written = IssuedAdmissionView & { readonly path: string; readonly isNew: boolean };
 
-/** Safe to repeat: a file whose invitation is open or used stays as it is. */
+/** Writes one invitation file per company. This is safe to repeat, because a file whose invitation is still open or was used is kept. */
 export async function invite(options: InviteOptions): Promise<void> {
   const { home, out } = options;
   const days = wholeNumber(options.days, '--days', 1, ADMISSION_DAYS_MAX);
@@ -79,7 +82,10 @@ async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Pl
   });
 }
 
-/** Returns the admission in an existing file that must stay. Only an own invitation that has ended unused may be replaced. */
+/**
+ * Returns the invitation in an existing output file if that file must be kept, or undefined if it may be written.
+ * Only this operator's own invitation that has ended unused may be overwritten. Throws if the file holds anything else.
+ */
 async function findKeptInvitation({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[], present: Network) {
   if (!existsSync(path)) return undefined;
   const { kind, admission, network } = readJoiningFile(await textFile(path, verbatim('the file for --out')));

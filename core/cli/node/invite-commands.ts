@@ -1,4 +1,7 @@
-/** Defines `vouchsafe node invite|invitations|withdraw`. */
+/**
+ * Defines `vouchsafe node invite|invitations|withdraw`, with which an operator manages invitations to its network.
+ * An invitation is a file that lets one company join without waiting for approval.
+ */
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { homeCommand } from '../home-command.ts';

@@ -1,4 +1,7 @@
-/** Tells an operator what to do until the network lists the node. */
+/**
+ * Builds the hints that `vouchsafe node up` and `node status` print for the operator of a *node*, a company's server in a network.
+ * The hints say what to do next until the network lists the node, and which port to open.
+ */
 import { isWildcard } from '../../adapters/system/ip-addresses.ts';
 import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
@@ -25,7 +28,7 @@ export function nextStep(membership: NodeStatusView['membership'], address: stri
   return steps[membership];
 }
 
-/** Says what the firewall of a company that is alone must allow. */
+/** Returns the firewall instructions for a company that runs a network alone. */
 export function firewallLines({ place }: NodeSettings): string[] {
   const { host, port, listen, reverseProxy } = place;
   if (host === undefined) return [];

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe node ...`. */
+/**
+ * Defines `vouchsafe node ...`. A *node* is one company's server in a network. It runs validators for the blockchain, storage for encrypted
+ * data, and an *authority*, which admits members and issues their keys. These parts are called *roles*, and run as separate processes.
+ */
 import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';

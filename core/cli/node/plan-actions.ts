@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node add`, `remove` and `move`. */
+/**
+ * Implements `vouchsafe node add|remove|move|close-old-ports`, which change the *nodes* (the companies' servers) that run a network, or a
+ * node's address. Adding, removing or moving a node is proposed as a *plan*.
+ * Once enough companies have approved it, the nodes carry it out by themselves, and the command only prints the progress.
+ */
 import { english, type LocalizedText } from '../../base/sentence.ts';
 import { isAloneIn, readNode } from '../../services/company/node-folder.ts';
 import type { FoundingProgress } from '../../sharing/nodes/founding-progress.ts';
@@ -85,6 +89,7 @@ export async function followPlan(proposed: PlanProgress, options: PlanOptions): 
   addResult('node add', { state: 'done', missing: [] });
 }
 
+/** Returns a listener that prints the current step and any error, unless the line is unchanged. */
 export function progressPrinter<Progress extends PlanProgress | FoundingProgress>(
   stepOf: (progress: Progress) => LocalizedText,
   retrying: string,

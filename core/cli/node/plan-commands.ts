@@ -1,4 +1,8 @@
-/** Defines `vouchsafe node add`, `remove`, `move`, `close-old-ports` and `ceremony`. */
+/**
+ * Defines `vouchsafe node add|remove|move|close-old-ports|ceremony`.
+ * These commands change which companies' servers (*nodes*) run a network, a node's address, or the keys for proofs.
+ * Most of them propose a *plan*, which the nodes carry out once enough companies have approved it.
+ */
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

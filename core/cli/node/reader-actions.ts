@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`. */
+/**
+ * Implements `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`, which control who can read the network's
+ * blockchain. Once the chain is *closed*, readers need a short-lived token, which members fetch automatically.
+ * An *auditor* is an outsider who gets an access file for this purpose.
+ */
 import { resolve } from 'node:path';
 import { AUDITOR_DAYS_MAX, type Auditor } from '../../sharing/auditors.ts';
 import { argumentInvalid, hexArgument, statedNameArgument, wholeNumber } from '../arguments.ts';

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`. */
+/**
+ * Defines `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`, which control who can read the network's blockchain.
+ * A *closed* chain can be read only by members, services, and the auditors to whom an operator has given an access file.
+ */
 import type { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

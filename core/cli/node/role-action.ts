@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node role`. The role's keys come from the manager over IPC, or from systemd on standard input. */
+/**
+ * Implements the internal command `vouchsafe node role`. A node, which is a company's server, runs each of its parts (*roles*), such as the
+ * validators or the storage, in a separate process with this command. The role gets its keys over IPC from the *manager*, the parent
+ * process `vouchsafe node up`, or from systemd on standard input.
+ */
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
@@ -14,7 +18,8 @@ import { runUntilStopped } from './until-stopped.ts';
 
 export async function runRole(role: string): Promise<void> {
   printLog();
-  // A small heap saves a process about 40 MB, but executing blocks then takes up to a third longer. The other roles mostly wait.
+  // A small heap saves about 40 MB in the roles that mostly wait.
+  // Validators are exempt, because executing blocks would take up to a third longer.
   if (role !== 'validators') keepHeapSmall();
   if (process.send !== undefined) return runForManager(role);
   const launch = parseLaunch(role, process.stdin.isTTY ? undefined : tryParseJson(await text(process.stdin)));
@@ -32,10 +37,10 @@ async function runForManager(role: string): Promise<void> {
   const postMessage = (message: unknown) => process.send?.(message, () => undefined);
   const link: Link = new Link({ postMessage, on: (event, listener) => process.on(event, listener) }, { start }, warn);
   link.notify('listening', null);
-  // Ctrl-C reaches the manager too, which stops the roles in order by closing their channels.
+  // Ignore stop signals. Ctrl-C reaches the manager too, which stops the roles in order by closing their IPC channels.
   for (const signal of stopSignals) process.on(signal, () => undefined);
   if (process.connected) await once(process, 'disconnect');
-  // The manager has received the error of a failed start.
+  // Ignore a failed start here, because the manager has already received its error.
   const [outcome] = await exitIfStartLingers(Promise.allSettled([starting]), Promise.resolve());
   if (outcome.status === 'fulfilled') await outcome.value?.stop();
 }

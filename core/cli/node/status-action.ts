@@ -1,4 +1,7 @@
-/** Implements `vouchsafe node status`. */
+/**
+ * Implements `vouchsafe node status` for the operator of a *node*, a company's server in a network. It prints the node's address and disk
+ * space, the state of every company's node, and any changes in progress. It ends by saying whether this node can safely be switched off.
+ */
 import { english } from '../../base/sentence.ts';
 import { type CompanyStatus, type DiskForecast, diskOutlook, shownState } from '../../operations/node-status.ts';
 import { command } from '../command-hints.ts';
@@ -16,7 +19,7 @@ export async function status(options: HomeOptions): Promise<void> {
   const { name, address, companies, limits, switchOff } = seen;
   addResult('node status', seen);
 
-  // A lone node keeps the validators' port to itself.
+  // A network's only node does not expose its validator port, so that port is not shown.
   const ports = seen.reach === null ? `${seen.port} for members, ${seen.validatorPort} for validators` : `${seen.port} for members`;
   const chain = seen.chain && { chain: describeChain(seen.chain, options.home) };
   printFields({ company: name, network: seen.network ?? 'none yet', ...chain, address, ports, disk: describeDisk(seen.disk) });

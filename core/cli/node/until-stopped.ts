@@ -1,7 +1,7 @@
-/** Keeps a node or one of its roles running in this process. */
+/** Runs a server until the process is asked to stop, and then shuts the server down cleanly. `vouchsafe node up` and `node role` use it. */
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 
-/** Stops what `start` returns when a signal arrives, or when the IPC channel to the parent process closes. */
+/** Calls `start`, and stops the result when a signal arrives, or when the IPC channel to the parent process closes. */
 export async function runUntilStopped(start: () => Promise<{ stop(): Promise<void> }>): Promise<void> {
   const stopped = Promise.withResolvers<void>();
   const stop = () => stopped.resolve();

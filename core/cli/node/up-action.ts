@@ -1,4 +1,8 @@
-/** Implements `vouchsafe node up`. */
+/**
+ * Implements `vouchsafe node up`, which creates a company's *node* if needed, and runs it until it is stopped. A node is the server with
+ * the company's validators, storage and key service. With `--found`, the command also creates a network that the company runs alone. It
+ * prints the node's address and ports from its *card*, the node's public description.
+ */
 import { join } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe catalogue|terms ...`. */
+/**
+ * Implements `vouchsafe catalogue|listing|terms ...`. The *catalogue* shows members which data owners have. A plain *entry* only describes
+ * a dataset. A *listing* also has a price, and sells a dataset or a *feed*, which delivers a machine's readings period by period. `terms`
+ * manages a dataset's terms of use.
+ */
 
 import { z } from 'zod';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -75,7 +79,7 @@ export async function list(words: readonly string[], options: ListOptions): Prom
   }
 }
 
-/** Finds what an id or a link names: one of the user's listings, one of its datasets without a price, or another listing. */
+/** Resolves an id or link to one of the user's own listings, one of the user's datasets without a price, or another owner's listing. */
 async function findListing(call: Call, typed: string) {
   const id = listingNameIn(typed)?.listingId ?? id32(typed, 'dataset');
   const [ofDataset] = (await call('listing.mine', { datasetId: id })).items;

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe catalogue|listing|terms ...`. */
+/**
+ * Defines `vouchsafe catalogue|listing|terms ...`. Buyers use `catalogue` to search the data that is on sale.
+ * Owners use `listing` to put a dataset there, usually at a fixed price, and `terms` to attach terms of use to it.
+ */
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
 import { alsoUnder } from '../command-names.ts';

@@ -1,4 +1,7 @@
-/** Defines the buyer's commands, `vouchsafe request|purchase ...`. To resume an interrupted command, the user runs it again. */
+/**
+ * Defines the buyer's commands, `vouchsafe request|purchase ...`. A buyer (*consumer* in the code) publishes a request (*requirement*) with
+ * the conditions that data must meet, and then buys one of the owners' offers. To resume an interrupted command, the user runs it again.
+ */
 
 import { Command } from 'commander';
 import { requestDefaults } from '../../base/defaults.ts';

@@ -1,4 +1,8 @@
-/** Implements the commands on the requests of all buyers: `vouchsafe request browse|show|matches|wanted|past|prices`. */
+/**
+ * Implements `vouchsafe request browse|show|matches|wanted|past|prices`.
+ * A *request*, called a requirement in the code, is a buyer's public call for data that meets certain conditions.
+ * These commands list the requests of all buyers, and show an owner which of its datasets could be offered for them.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
@@ -59,7 +63,7 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
     await askingOthers(async (ask) => {
       for (const { requirement, best } of items) {
         const { requestId } = requirement;
-        // The list has no words for a request that contradicts its hash. Asking for that request gives the error.
+        // `words`, the request's conditions, is null if they do not match their hash. Fetching that request alone gives the error to show.
         const view = requirement.words === null ? await ask(() => call('requirement.get', { requestId })) : requirement;
         if (view instanceof AppError) {
           addEntries('request browse', [{ requestId, error: view }]);

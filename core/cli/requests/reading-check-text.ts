@@ -1,4 +1,7 @@
-/** Says when the readings of an offer are checked. The buyer chooses that in the request. */
+/**
+ * Tells the user when an offer's readings are checked. Normally, a zero-knowledge proof covers every reading before the buyer pays.
+ * For large data, the buyer's request can instead choose *check on delivery*, which proves only the statistics in advance.
+ */
 
 export function describeReadingCheck(checkOnDelivery: boolean): string {
   return checkOnDelivery

@@ -1,4 +1,8 @@
-/** Implements the commands on the user's own requests: `vouchsafe request publish|continue|list|close|discard|...`. */
+/**
+ * Implements the commands with which a buyer manages its own requests: `vouchsafe request publish|continue|list|check|close|discard|...`.
+ * A *request*, called a requirement in the code, states the conditions that data must meet, and a price.
+ * Requests of the older protocol version 1 are passed to the `version1` module.
+ */
 
 import { isAppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
@@ -49,7 +53,10 @@ export async function publish(options: PublishOptions): Promise<void> {
   });
 }
 
-/** Saves the draft. Only the program knows the chain's time, from which the deadline is counted. */
+/**
+ * Saves the request as a draft.
+ * An invalid `--exclusive-until` is detected only here, because the deadline is counted from the chain's time.
+ */
 async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
   try {
     return await call('requirement.publish', asked);
@@ -144,7 +151,7 @@ export async function discard(typed: string, options: HomeOptions): Promise<void
 
 /** Reports that a request needs no funding. The command exists so that older scripts keep working. */
 export async function fund(options: HomeOptions): Promise<void> {
-  // This call only fails on a network of version 1, where a request did need funding.
+  // This call is made only so that the command fails on a network of version 1, where a request does need funding.
   await withMember(options, (call) => call('requirement.mine', { stored: true, limit: 0 }));
   notNeeded('request fund is not needed: the price is locked when you buy.');
 }

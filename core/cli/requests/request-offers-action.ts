@@ -1,4 +1,7 @@
-/** Implements `vouchsafe request offers`. */
+/**
+ * Implements `vouchsafe request offers`, which lists the offers that owners have made for a buyer's request. For each offer, it shows what
+ * is proved, what the owner has only *stated* (such as the number of rows), the owner's earlier sales, and the next step.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import type { TradeTrustView } from '../../operations/offers.ts';
@@ -42,7 +45,7 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
 
 type RequestOffer = ResponseOf<'requirement.offers'>[number];
 
-/** If the offer's description is not verified, everything that the owner states is null. */
+/** Builds an offer's entry for `--json`. If the offer's description could not be verified, all fields that the owner states are null. */
 function entryFields(offer: RequestOffer, names: PartyNames) {
   const { words, sale, stated, sales, checkOnDelivery = false } = offer;
   const fields = { ...offerFields(offer), ...partyNameFields(offer, names), checkOnDelivery };

@@ -1,4 +1,8 @@
-/** Turns the options of `vouchsafe request publish` into a requirement and its terms, and repeats them in words. */
+/**
+ * Parses the options of `vouchsafe request publish`, and prints how they were understood.
+ * The result is a *requirement*, which holds the conditions that data must meet, and its *terms*, such as price and deadline.
+ * A requirement has one *slot* for each requested column, and each slot has *claims*, such as a lower bound for the mean.
+ */
 
 import { english } from '../../base/sentence.ts';
 import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
@@ -53,7 +57,7 @@ export interface PublishOptions extends HomeOptions, ConditionOptions {
   readonly pseudonym: string;
 }
 
-/** Reads the price and the periods, as `requirement.publish` takes them. */
+/** Parses the price, the deadline and any exclusivity into the form that the operation `requirement.publish` takes. */
 export function parseTerms(options: PublishOptions) {
   const days = wholeNumber(options.days, '--days', 1, DAYS_MAX);
   const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
@@ -62,7 +66,7 @@ export function parseTerms(options: PublishOptions) {
   return { price, days, checkOnDelivery, exclusiveDays: 0, ...(exclusive && { exclusiveUntil: Math.floor(exclusive.atMs / 1000) }) };
 }
 
-/** Says how the options were understood. A published request cannot be changed. */
+/** Prints the parsed conditions for the user to check, because a published request cannot be changed. */
 export function printConditions({ title, slots, keywords, named }: Requirement): void {
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {

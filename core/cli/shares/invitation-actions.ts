@@ -1,4 +1,8 @@
-/** Implements `vouchsafe share accept|leave`. */
+/**
+ * Implements `vouchsafe share accept|leave` for the recipient of a *share*, which is data that an owner gives to one chosen partner.
+ * The partner accepts the owner's invitation file, and joins the network first if it is not a member.
+ * Data arrives after the owner has confirmed the partner, usually by a code that the partner gives by phone.
+ */
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { poll } from '../../adapters/system/polling.ts';
@@ -49,7 +53,8 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
 
   await withMember(options, async (call) => {
     let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await parseDestination(options)) });
-    // Only now is it known that the invitation is for the home's network.
+    // Use the invitation's admission (the operator's advance approval) only now, after accepting has shown that it is for this home's
+    // network.
     if (hadHome && view.state === 'joining' && invited.admission !== undefined) {
       await call('identity.addAdmission', { admission: invited.admission });
       view = await call('invitation.consent', { shareId: view.shareId, ...consent });
@@ -83,7 +88,10 @@ function isPending({ state, kind, obstacle, delivery }: InvitationView): boolean
   return obstacle === null && (state === 'joining' || (kind === 'dataset' && (state === 'waiting' || state === 'receiving')));
 }
 
-/** An admission grants both roles. Without one, the operator is asked only for the role that the share needs. */
+/**
+ * Creates a home and applies to the invitation's network. An admission grants both roles.
+ * Without one, it applies only for the buyer's role, which the share needs.
+ */
 async function joinNetwork(file: string, { network, invitee, admission }: Invitation, options: AcceptOptions): Promise<void> {
   const { name = invitee, networkCode, home } = options;
   if (name === undefined || networkCode === undefined)
@@ -96,13 +104,14 @@ async function joinNetwork(file: string, { network, invitee, admission }: Invita
   await join({ ...options, name, network: file, roles }, { forShare: true });
 }
 
+/** Writes an invitation for one of the member's delegates (a home on an unattended computer), which then receives the share. */
 async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, options: AcceptOptions): Promise<void> {
   const path = await invitationPath(options.out);
   const delegate = await workingDelegate(call, options.delegate);
   const { shareId, code } = await call('invitation.accept', { ...asked, viaDelegate: true });
   const { invitation } = await call('invitation.handOver', { shareId, delegate: delegate.address });
   await writeFileAtomically(path, utf8(invitation));
-  // A home that has asked for the share itself goes on receiving it.
+  // Forget the invitation here, unless this home has also asked for the share and so keeps receiving it.
   if (code === null) await call('invitation.remove', { shareId });
   addResult('share accept', { shareId, file: path });
   print(`In the home of the delegate "${delegate.name}", run: vouchsafe share accept ${shellWord(path)}`);

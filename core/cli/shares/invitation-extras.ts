@@ -1,4 +1,8 @@
-/** Adds the sender's name and an admission to the network to the invitation that `share add` and `share save` write. */
+/**
+ * `vouchsafe share add` and `share save` write an invitation file for the partner who is to receive an owner's data.
+ * This module adds two optional extras to that file: the sender's name, and an *admission*.
+ * An admission is the network operator's advance approval, with which a partner who is not yet a member can join at once.
+ */
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -17,7 +21,10 @@ export type ExtrasOptions = HomeOptions & Partial<Record<TextOption, string>>;
 
 type Write<Saved> = (extras: InvitationExtras) => Promise<Saved>;
 
-/** Checks the options, and returns the function that writes an invitation with them. `partner` goes only into the operator's list. */
+/**
+ * Checks the options, and returns a function that writes an invitation with the extras.
+ * Its argument `partner` only labels the admission in the operator's list.
+ */
 export async function parseExtras(options: ExtrasOptions) {
   const { networkHome } = options;
   if (options.coins !== undefined && networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe share add|save|list|confirm|end`. */
+/**
+ * Implements `vouchsafe share add|save|list|confirm|end` for the owner of a *share*, which gives data to one chosen partner.
+ * The data is a dataset, or the continuous readings of a machine (a feed or a source).
+ * The owner sends an invitation file, and confirms the partner before anything is delivered.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -104,7 +108,8 @@ async function findSharedData(call: Call, data: string, options: AddOptions): Pr
   const hasSourceOptions = (columns ?? period ?? every) !== undefined;
   if (feed !== undefined && !hasSourceOptions) return { feed: feed.name, zone: feed.cadence.zone };
   const source = (await call('source.list', {})).find(({ name }) => [name, `source:${name}`].includes(data))?.name;
-  // A source's feed for partners has the source's name, and the command that made it must stay repeatable.
+  // Refuse these options for a feed, unless sharing a source has created that feed.
+  // Such a feed has the source's name, and the same command must work a second time.
   if (feed !== undefined && !(feed.partnersOnly && feed.source === source))
     throw argumentInvalid(`the columns, period and rows of a feed are fixed; to choose others, share source:${feed.source}`);
   if (source !== undefined) return { source, series: columns && (await parseColumns(call, source, columns, {})), zone: null };
@@ -137,7 +142,7 @@ export async function save(typed: string, options: ExtrasOptions & { readonly ou
     const share = findShare(await call('share.list', {}), asked.shareId, ({ shareId, with: label, state }) => {
       return { shareId: shareId as Hex, label, isEnded: state === 'ending' || state === 'ended' };
     });
-    // A restored share has lost its partner's name.
+    // Fall back to the id, because a restored share has lost its partner's name.
     const partner = share.with || share.shareId;
     reportSaved(await withExtras(call, partner, (extras) => call('share.save', { ...asked, ...extras })), options.home);
   });
@@ -147,7 +152,7 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const shares = await call('share.list', {});
     const invitations = await call('invitation.list', {});
-    // An entry has the fields of the command that made it.
+    // In JSON, own shares have the fields of `share confirm`, and received ones those of `share accept`.
     const owned = shares.map((share) => ({ ...share, side: 'owner' as const }));
     addEntries('share confirm', owned);
     const received = invitations.map((invitation) => ({ ...invitation, side: 'partner' as const }));

@@ -1,4 +1,8 @@
-/** Defines `vouchsafe share ...`. */
+/**
+ * Defines `vouchsafe share ...`. A *share* gives data to one chosen partner.
+ * The owner writes an invitation file with `add`, the partner uses `accept`, and the owner then checks the partner's identity with
+ * `confirm`. A free share is *sealed* by default, which means that even the network's operator cannot read it.
+ */
 import { Command, Option } from 'commander';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../home-command.ts';

@@ -1,4 +1,8 @@
-/** Prints shares and invitations, with the next step for each state. */
+/**
+ * Prints the state of a *share*, which is data that an owner gives to one chosen partner, together with the user's next step.
+ * `printShare` shows the owner's side, and `printInvitation` the partner's.
+ * Delivery begins once the owner has confirmed the partner, usually by a code that the partner gives by phone.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
@@ -25,7 +29,10 @@ export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs, 
   return [`The ${kind} ${JSON.stringify(title)}, ${cost}`, `All readings${from}${until}`, english(readers.text)];
 }
 
-/** Both sides read this before a sealed share begins. */
+/**
+ * Lists the limits of sealing, the encryption that lets only owner and partner read a share.
+ * Both sides see these lines before a sealed share begins.
+ */
 export function limitLines({ sealed }: { readonly sealed?: boolean }): string[] {
   return sealed ? ['What sealing does not protect against:', ...indented(limitsOfSealing.map(english))] : [];
 }
@@ -80,7 +87,7 @@ function describeDelivered({ kind, delivered }: ShareView | InvitationView): str
   return kind === 'dataset' ? 'the dataset' : `${delivered} ${delivered === 1 ? 'period' : 'periods'}`;
 }
 
-/** `step` is the command that the user has accepted with. */
+/** Prints a share from the partner's side. `step` is the command with which the user accepted it, and which the hints say to repeat. */
 export function printInvitation(view: InvitationView, home: string, step = 'share accept'): void {
   const { shareId, state, owner, code, into, offerId, subscriptionId } = view;
   const subject = subscriptionId === null ? offerId && `purchase ${offerId}` : `subscription ${subscriptionId}`;

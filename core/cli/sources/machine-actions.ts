@@ -1,4 +1,8 @@
-/** Implements `vouchsafe source browse`, `source watch` and `source certificate`. */
+/**
+ * Implements the commands for exploring a machine's OPC UA server or MQTT broker without storing any readings.
+ * `vouchsafe source browse` lists the available values, and `source watch` shows them live.
+ * `source certificate` shows the client certificate that an OPC UA server must trust.
+ */
 import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { kindAt } from '../../adapters/sources/kinds.ts';
@@ -72,7 +76,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
     for (const signal of stopSignals) process.on(signal, stop);
     try {
       for (let round = 0; performance.now() < untilMs; round++) {
-        // A broker's topics appear with their first messages.
+        // For a broker, search again in each round, because a topic appears only with its first message.
         if (named.length === 0 && units.size < WATCHED_MAX && (round === 0 || (await kindAt(address))?.discoversByListening))
           for (const { item } of flattenTree((await readTree(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
             if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
@@ -115,7 +119,7 @@ async function withMachine<Result>(
 async function readTree(call: Call, connectionId: string, asked: { parent: string | null; search?: string | undefined; limit: number }) {
   const top: Branch[] = [];
   const notes = new Set<string>();
-  // An address space may have cycles, so each place is opened once.
+  // The items to expand, each with its list of children. An OPC UA address space may have cycles, so each item is expanded only once.
   const places = new Map([[asked.parent, top]]);
   let left = asked.limit;
   let isWhole = true;

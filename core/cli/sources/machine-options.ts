@@ -1,4 +1,7 @@
-/** Reads the options of the commands that connect to a machine, and tests the connection with the user. */
+/**
+ * Parses the login and certificate options of the `vouchsafe source` commands that connect to a machine's OPC UA server or MQTT broker.
+ * It also opens a test connection, and asks the user to confirm an unknown server certificate.
+ */
 import { resolve } from 'node:path';
 import { stdin } from 'node:process';
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
@@ -55,7 +58,10 @@ export function parseTimeField({ timeField }: MachineOptions): string | null | u
   return timeField === 'auto' ? null : timeField;
 }
 
-/** Asks for the home's passphrase first, so one file descriptor can supply it and then the password. */
+/**
+ * Reads the credentials for the machine.
+ * The home's passphrase is read before the password, so that one file descriptor can supply both in that order.
+ */
 export async function readAccess(options: MachineOptions): Promise<MachineAccess> {
   const { user, authority, unencrypted, clientId, alpn } = options;
   const fingerprint = options.fingerprint?.replace(/[\s:]/g, '').toLowerCase();
@@ -81,7 +87,7 @@ async function readPassword(options: MachineOptions): Promise<string> {
   const from = secretFrom(options.passwordFd, '--password-fd', 'Password at the machine: ');
   await lockOf(options);
   return readPassphrase(from).catch((error: unknown) => {
-    // Some brokers know only names.
+    // Allow an empty password, because some brokers need only a user name.
     if (isAppError(error, 'PASSPHRASE_EMPTY')) return '';
     throw error;
   });
@@ -117,7 +123,7 @@ export async function withConnection<Result>(
     }
     throw errorOf(connection.failure.error);
   } finally {
-    // If `vouchsafe run` has ended, the connection has ended with it.
+    // Disconnecting may fail if `vouchsafe run` has stopped, but the connection has then ended too.
     await call('source.disconnect', { connectionId: connection.connectionId }).catch(() => undefined); // the first error matters
   }
 }

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe source answer`, `source reset` and `source continue`. */
+/**
+ * Implements the commands that fix problems of a *source*, which collects a machine's readings in one *series* per sensor.
+ * `vouchsafe source answer` decides an open question, such as whether a series mixes two sensors.
+ * `source reset` starts a series again, and `source continue` fills a series from another after its sensor has moved.
+ */
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { shellWord } from '../command-hints.ts';

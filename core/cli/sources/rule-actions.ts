@@ -1,4 +1,8 @@
-/** Implements `vouchsafe source rule`. */
+/**
+ * Implements `vouchsafe source rule`.
+ * A *source* collects a machine's readings, and normally detects which fields of a message hold the time, the sensor and the quality.
+ * A *rule* overrides this detection for a topic or variable. The command previews the rule on live messages, and then saves it.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
@@ -84,14 +88,14 @@ async function remove(name: string, options: RuleOptions): Promise<void> {
   print('The rule was removed.');
 }
 
-/** A field that is `auto` becomes undefined, which takes it out of the rule. */
+/** Parses the options into changes to a rule. The value `auto` becomes undefined, which removes that setting from the rule. */
 function parseRuleChanges({ timeField, sensorField, qualityField, good, lists, sampleRate }: RuleOptions): Omit<RuleView, 'match'> {
   const named = <Value>(value: Value) => (String(value) === 'auto' ? undefined : value);
   const changes: Omit<RuleView, 'match'> = {};
   if (timeField !== undefined) changes.time = named(timeField);
   if (sensorField !== undefined) changes.sensor = String(sensorField) === 'none' ? [] : named(sensorField);
   if (qualityField !== undefined) changes.quality = named(qualityField);
-  // The codes of one field say nothing about another.
+  // A new quality field also resets the good codes, because the old codes belong to the old field.
   if (qualityField !== undefined || good !== undefined) changes.good = named(good);
   if (lists !== undefined) changes.lists = lists === 'auto' ? undefined : lists;
   if (sampleRate !== undefined) changes.sampleRate = named(sampleRate);

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe source ...`. */
+/**
+ * Implements `vouchsafe source add|change|list|show|token|remove`. A *source* collects readings from an OPC UA server, an MQTT broker, a
+ * folder, or a listener for InfluxDB writes. It stores them in its *journal* in the home, with one *series* per sensor.
+ */
 import { resolve } from 'node:path';
 import { kindAt } from '../../adapters/sources/kinds.ts';
 import { english } from '../../base/sentence.ts';

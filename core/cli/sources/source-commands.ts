@@ -1,4 +1,7 @@
-/** Defines `vouchsafe source ...`. */
+/**
+ * Defines `vouchsafe source ...`. A *source* collects readings from an OPC UA server, an MQTT broker, a folder, or a *listener* that
+ * accepts InfluxDB writes. It stores them in the home, with one *series* per sensor. A *feed* can then sell these series.
+ */
 import { Argument, Command, Option } from 'commander';
 import { sourceDefaults } from '../../base/defaults.ts';
 import { listChoices } from '../../base/list-choices.ts';

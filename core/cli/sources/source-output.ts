@@ -1,4 +1,8 @@
-/** Prints a source's problems with the commands that mend them, its gaps and its rules. */
+/**
+ * Formats the output of the `vouchsafe source` commands. A *source* collects a machine's readings, with one *series* per sensor.
+ * This module prints its gaps, its decoding rules, and its *problems*: readings that were rejected (set aside) or stored with a warning.
+ * For an open problem, it suggests the commands that fix it.
+ */
 import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../operations/machines.ts';
@@ -10,7 +14,7 @@ import { print, warn } from '../output.ts';
 const PROBLEMS_PRINTED = 3;
 const GAPS_PRINTED = 10;
 
-/** Adds to each problem the command that mends it, for JSON. */
+/** Prepares a source for `--json`, by adding to each problem the command that fixes it. */
 export function sourceFields<Source extends SourceView>(source: Source, home: string) {
   const problems = source.problems.map((problem) => {
     const repair = findRepair(source, problem);
@@ -28,7 +32,7 @@ function answerCommand({ name }: SourceView, { code, series }: ProblemView, answ
   return `source answer ${shellWord(name)} ${answer} --problem ${code}${seriesOption(series)}`;
 }
 
-/** Returns the command that mends an open problem, if there is one. */
+/** Returns the command that fixes an open problem, if there is one. */
 function findRepair(source: SourceView, problem: ProblemView): { label: string; words: string } | null {
   const { action, series } = problem;
   if (action === null || !problem.isOpen) return null;

@@ -1,4 +1,7 @@
-/** Defines the options that go with `--into`. */
+/**
+ * Defines the options for the destination (`--into`) of data that a buyer receives period by period, such as hourly. The destination is
+ * usually a Delta Lake table in a folder or an S3 bucket. The `subscription`, `fleet` and `share accept` commands share these options.
+ */
 import type { Command } from 'commander';
 import { bucketOptions } from '../bucket-options.ts';
 

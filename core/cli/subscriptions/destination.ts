@@ -1,4 +1,7 @@
-/** Reads `--into` and the options that go with it. */
+/**
+ * Parses `--into` and its related options, which say where a buyer's received data is written: to a local path or an S3 bucket.
+ * They also say whether the table's files are merged, and how long the home keeps its own copy.
+ */
 import { resolve } from 'node:path';
 import { type AskedAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';

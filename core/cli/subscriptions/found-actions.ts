@@ -1,4 +1,8 @@
-/** Implements `vouchsafe subscription found`. */
+/**
+ * Implements `vouchsafe subscription found`. A *subscription* automatically buys each new period of a machine's readings.
+ * After a restore, the chain may have unfinished subscriptions that this home does not know, including those of the member's *delegates*
+ * (homes on unattended computers). The command lists them, and shows how to continue each.
+ */
 
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';

@@ -1,4 +1,7 @@
-/** Gets the buyer's consent to a listing's price and terms of use, for orders, subscriptions and fleets. */
+/**
+ * Before a command buys from a *listing*, which is data on sale at a fixed price, this module shows the owner and the price.
+ * It then collects the price and terms of use to which the buyer agrees. `catalogue buy`, `subscription add` and `fleet add` use it.
+ */
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
@@ -39,7 +42,7 @@ export async function acceptListing(call: Call, listing: string, { terms, price,
   };
 }
 
-/** Says how to agree to terms of use, if that is what the error is about. */
+/** Rethrows an error. If the buyer has not agreed to the terms of use, it first prints how to agree. */
 export function explainTerms(error: unknown, home: string): never {
   if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
     printMessage(describeTerms(error.data.terms as Hex, home), `To agree to them, add: --terms ${error.data.terms}`);

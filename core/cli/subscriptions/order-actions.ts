@@ -1,4 +1,7 @@
-/** Implements `vouchsafe catalogue buy|orders|cancel`. */
+/**
+ * Implements `vouchsafe catalogue buy|orders|cancel`. An *order* buys a dataset that is listed at a fixed price. It publishes a request,
+ * waits for the owner's offer, and then buys and checks the data. So an order is identified by the id of its request.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';

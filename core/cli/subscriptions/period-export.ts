@@ -1,4 +1,7 @@
-/** Parses the options of `subscription export` and `fleet export`, and prints their result. */
+/**
+ * Shared code of `vouchsafe subscription export` and `fleet export`, which write a buyer's received machine readings for a time range to
+ * one file. It parses their options, and prints their result.
+ */
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe subscription ...`. */
+/**
+ * Implements `vouchsafe subscription ...`. An owner's *feed* sells a machine's readings period by period, such as hourly.
+ * A buyer's *subscription* buys each period automatically within a budget, and a bought period is a *delivery*.
+ * If the owner changes the feed, the subscriber keeps its *version* until it accepts the new one.
+ */
 
 import { isAppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';

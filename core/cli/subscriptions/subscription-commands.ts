@@ -1,4 +1,7 @@
-/** Defines `vouchsafe subscription ...` and `vouchsafe catalogue buy|orders|cancel`. */
+/**
+ * Defines the commands that buy data at a listed price. `vouchsafe catalogue buy|orders|cancel` handle orders for single datasets.
+ * `vouchsafe subscription ...` automatically buys each *period*, such as an hour, of a *feed*, which is a machine's continuing readings.
+ */
 
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';

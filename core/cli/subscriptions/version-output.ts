@@ -1,4 +1,8 @@
-/** Describes a feed's new version beside the subscribed one. */
+/**
+ * When an owner changes the price, conditions or terms of a *feed* (a machine's readings, sold period by period), the feed gets a new
+ * *version*. A subscriber keeps the old version until it accepts the new one.
+ * This module lists the differences, and the command that accepts them.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { SubscriptionView } from '../../operations/subscriptions.ts';
 import { command } from '../command-hints.ts';

@@ -1,4 +1,8 @@
-/** Implements `offer revoke|claim|expire|post` and `purchase refund|acknowledge|not-delivered`. */
+/**
+ * Implements the commands that end a trade or settle its money: `vouchsafe offer revoke|claim|expire` for the owner, and `purchase refund`
+ * for the buyer. It also handles `offer post` and `purchase acknowledge|not-delivered`.
+ * Those steps exist only in protocol version 1, so for newer trades the command says that they are not needed.
+ */
 
 import type { OfferView } from '../../operations/offers.ts';
 import type { RequestOf } from '../../operations/table.ts';

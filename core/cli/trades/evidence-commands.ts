@@ -1,4 +1,7 @@
-/** Defines `vouchsafe evidence save|verify`. */
+/**
+ * Defines `vouchsafe evidence save|verify`. *Evidence* is a ZIP file with the proofs and signed blocks of one finished trade.
+ * The owner or buyer saves it, and an outsider such as an auditor can verify it offline.
+ */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 

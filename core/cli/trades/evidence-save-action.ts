@@ -1,4 +1,7 @@
-/** Implements `vouchsafe evidence save`. */
+/**
+ * Implements `vouchsafe evidence save`, which writes the proofs of one finished trade to a file that an outsider, such as an auditor, can
+ * verify. The command first tells the user what the file reveals.
+ */
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { dataNotInHome } from '../../sharing/evidence/refusals.ts';

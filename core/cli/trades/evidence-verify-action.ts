@@ -1,4 +1,8 @@
-/** Implements `vouchsafe evidence verify`. */
+/**
+ * Implements `vouchsafe evidence verify`, which checks a file with the proofs of one finished trade. It needs no home and no connection,
+ * only the user's own copy of the signed network file. It prints the trade, the checks that passed, and what the file does not prove. The
+ * exit status is 2 if some facts must still be looked up on an external chain.
+ */
 import { resolve } from 'node:path';
 import { verifyEvidence } from '../../adapters/evidence/verify.ts';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';

@@ -1,4 +1,8 @@
-/** Implements `vouchsafe offer check|make|continue|list`. */
+/**
+ * Implements `vouchsafe offer check|make|continue|list`, with which an owner answers a buyer's request. The request has one *slot* for each
+ * wanted column, with conditions called *claims*. A local *trial* first tests the dataset against them, and `make` then proves them and
+ * publishes the offer. Offers of the older protocol version 1 are passed to the `version1` module.
+ */
 
 import { formatCoins } from '../../base/coins.ts';
 import type { Sentence } from '../../base/sentence.ts';
@@ -57,7 +61,7 @@ function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): Trie
     return {
       slot,
       position,
-      // The view gives a time column no unit.
+      // The dry run reports no unit for a time column, whose values are in seconds.
       unit: column?.type === 'time' ? 's' : (column?.unit ?? ''),
       fits,
       doubt: fits ? (doubt as Sentence | null) : misreadUnit(slot),

@@ -1,4 +1,7 @@
-/** Tells an owner what the buyer of an offer gets, and how to offer only what was asked. */
+/**
+ * Tells an owner who makes an offer what the buyer will receive. A whole dataset may contain more columns than were requested, and its
+ * original file. With `--only-asked`, the owner instead offers a *part*, which has only the requested columns and time range.
+ */
 import { english } from '../../base/sentence.ts';
 import { isNoPart, titleList } from '../../dataset/table/cut-plan.ts';
 import type { RequestOf } from '../../operations/table.ts';
@@ -29,7 +32,7 @@ export async function printContents(call: Call, offered: Offered): Promise<void>
   if (more.length > 0) warn('The buyer gets more than was asked for:', ...more, 'To offer only what was asked, use --only-asked.');
 }
 
-/** Names `--only-asked` if a dataset fails by its period, and its part meets the request. */
+/** Suggests `--only-asked` if the dataset fails a condition on its times, but the requested part of it meets all conditions. */
 export async function hintAtPart(call: Call, offered: Offered, slots: readonly TriedSlot[]): Promise<void> {
   const failsByTime = slots.some(({ slot, claims }) => slot.kind === 'time' && claims.some(({ holds }) => !holds));
   if (offered.part !== undefined || !failsByTime) return;

@@ -1,4 +1,7 @@
-/** Describes the columns of an offer to its buyer. */
+/**
+ * Formats what an offer states about its data, for the buyer: each column's name, unit and precision, and any warnings.
+ * The offered columns correspond to the *slots* of the buyer's request, whose conditions are called *claims*.
+ */
 import { english } from '../../base/sentence.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
@@ -9,7 +12,10 @@ import type { Requirement, RequirementSlot } from '../../proofs/conditions/words
 import { describePrecision } from '../precision-text.ts';
 import { describeClaim } from './trade-text.ts';
 
-/** Returns the offered columns with their precision and the bounds in their own units, then all doubts and all rounding. */
+/**
+ * Returns a line for each offered column, with the request's bounds converted to that column's unit.
+ * Warnings and notes about rounding follow.
+ */
 export function offerLines({ slots }: Requirement, { columns: offered, notes }: StatedView): string[] {
   if (offered === null || notes === null) return [];
   const columns = offered.flatMap(({ title, unit, decimals, rounded }, index) => {
@@ -29,7 +35,7 @@ export function doubtLines({ doubts, outliers }: Pick<NonNullable<StatedView['no
   return [...doubts, ...outliers].map(english);
 }
 
-/** The JSON counts outliers among the doubts. */
+/** Returns an offer's notes for `--json`, where `doubts` also includes the notes about outliers. */
 export function noteFields(notes: StatedView['notes']) {
   return { doubts: notes && doubtLines(notes), rounding: notes?.rounding ?? null };
 }

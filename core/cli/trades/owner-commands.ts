@@ -1,4 +1,7 @@
-/** Defines the owner's commands, `vouchsafe dataset|offer ...`. To resume an interrupted command, the user runs it again. */
+/**
+ * Defines `vouchsafe offer ...`, with which an owner checks a dataset against a buyer's request, offers it, and collects the payment.
+ * `ownerCommands` also includes `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again.
+ */
 
 import { Command, Option } from 'commander';
 import { datasetCommand } from '../datasets/dataset-commands.ts';

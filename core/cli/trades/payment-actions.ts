@@ -1,4 +1,7 @@
-/** Implements `vouchsafe offer earnings` and `vouchsafe purchase spending`. */
+/**
+ * Implements `vouchsafe offer earnings` and `vouchsafe purchase spending`, which sum up a member's paid trades as an owner and as a buyer.
+ * The two commands differ only in `side`.
+ */
 
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { periodText } from '../../operations/offers.ts';

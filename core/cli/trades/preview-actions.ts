@@ -1,4 +1,8 @@
-/** Implements `vouchsafe offer preview` and `--preview`. Also names the storage nodes and judges that are too old for previews. */
+/**
+ * Implements `vouchsafe offer preview` and the option `--preview`. A *preview* shows a buyer a coarse chart of the offered data, and
+ * perhaps sample rows, before payment. If the buyer does not confirm the purchase, the network's *judges* compare the delivered data with
+ * the preview. So the output also names the judges and storage nodes that are too old for previews.
+ */
 
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -86,7 +90,10 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   return [...lines, '', 'Sample rows:', ...aligned];
 }
 
-/** Draws the mean of each run as a bar between the column's least and greatest value. */
+/**
+ * Draws a one-line chart with a bar for the mean of each run (a group of consecutive rows), scaled between the column's least and greatest
+ * value.
+ */
 function chartLines(runs: Runs): string[] {
   const sorted = runs
     .flatMap(({ least, greatest }) => [least ?? [], greatest ?? []].flat())

@@ -1,4 +1,8 @@
-/** Prints how a trade was protected, in the same words as the app. */
+/**
+ * Implements `vouchsafe offer protection` and `purchase protection`, which explain how one trade was protected, with the same texts as the
+ * app. The output shows what each party could see, and each step with the validators who signed its block (the *certificate*).
+ * With `--check`, the proof and the data are verified again.
+ */
 
 import { english } from '../../base/sentence.ts';
 import type { BlockProofView } from '../../operations/operator-views.ts';

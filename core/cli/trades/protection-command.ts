@@ -1,4 +1,7 @@
-/** Defines `vouchsafe offer protection` and `vouchsafe purchase protection`, which differ only in the side of the trade. */
+/**
+ * Defines `vouchsafe offer protection` for the owner, and `vouchsafe purchase protection` for the buyer.
+ * Both explain how one trade was protected by its proof, its encryption and the blockchain.
+ */
 
 import type { Command } from 'commander';
 import type { RoleName } from '../../operations/shapes.ts';

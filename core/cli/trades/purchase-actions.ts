@@ -1,4 +1,8 @@
-/** Implements `vouchsafe purchase fetch|accept|receive|confirm|list`. */
+/**
+ * Implements a buyer's commands `vouchsafe purchase fetch|accept|receive|confirm|list`. The steps download the encrypted data, lock the
+ * price, decrypt and check the data, and release the payment. If the buyer does not confirm, the network's *judges* check the data and
+ * decide. They cannot check *sealed* data, which only the two sides can read.
+ */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -22,7 +26,7 @@ import { showRecords } from './trade-records.ts';
 import { describeEnd, describeNextStep, describeUnknownStep } from './trade-text.ts';
 import { checkClause, judgesClause, printBeforeFirstTrade, unjudged } from './trust-text.ts';
 
-/** Runs the next steps of a purchase. Only `accept` buys, and only `confirm` confirms. */
+/** Runs the next steps of a purchase. Only `accept` locks the price, and only `confirm` releases it to the owner. */
 export function resume(
   step: 'fetch' | 'accept' | 'receive' | 'confirm',
   offer: string,
@@ -76,7 +80,7 @@ export function resume(
 /** Shows an offer that is not bought yet. */
 async function printOffer(call: Call, offerId: string, home: string): Promise<void> {
   const offer = await call('offer.get', { offerId, everybody: true }).catch((error: unknown) => {
-    // The step itself reports an unknown offer.
+    // Ignore an unknown offer here, because the purchase step that follows reports it.
     if (!isAppError(error, 'OFFER_UNKNOWN')) throw error;
   });
   if (offer?.chainState !== 'open' || offer.words === null) return;
@@ -134,7 +138,7 @@ export function list(options: HomeOptions): Promise<void> {
 
 async function listPurchases(call: Call, home: string): Promise<void> {
   const trust = await call('offer.trust', {});
-  // After a split, only the chain says which judge a delivered purchase has.
+  // If the network's key service was split among several companies, even a delivered purchase needs the chain, which says who judges it.
   const needsChain = ({ workState }: OfferView) =>
     workState !== 'ended' && (trust.isSplit || (workState !== 'received' && workState !== 'refused'));
   await showRecords(call, 'consumer', needsChain, async (purchases, failure) => {

@@ -1,4 +1,7 @@
-/** Defines `vouchsafe purchase ...`. To resume an interrupted command, the user runs it again. */
+/**
+ * Defines `vouchsafe purchase ...`, with which a buyer buys an offer, receives and checks its data, pays, and exports the data.
+ * To resume an interrupted command, the user runs it again.
+ */
 
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';

@@ -1,4 +1,7 @@
-/** Implements `vouchsafe purchase received|check|origin|save|export|delete` and `vouchsafe request export`. */
+/**
+ * Implements the commands with which a buyer lists, checks, saves and deletes the data that it has bought: `vouchsafe purchase
+ * received|check|origin|save|export|delete` and `vouchsafe request export`.
+ */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
@@ -43,7 +46,7 @@ export function list(options: HomeOptions): Promise<void> {
   });
 }
 
-/** Compares received data with its record again. */
+/** Checks that the stored data still matches the hashes that its owner recorded on the chain. Sets exit code 1 if it does not. */
 export function check(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
@@ -160,7 +163,10 @@ async function buildSaveRequest(call: Call, offer: string, file: string) {
   return { offerId, ...newFile(file, (await call('market.origin', { offerId }))?.words) };
 }
 
-/** Asks for a new file, with a note on its origin beside it. */
+/**
+ * Returns the request fields for saving data to `file`.
+ * They forbid overwriting an existing file, and ask for a note beside the file that says where the data comes from.
+ */
 function newFile(file: string, words: RequirementWordsView | null | undefined) {
   const conditions = words ? requirementLine({ version: words.version, slots: words.slots, keywords: [] }) : '';
   return { path: resolve(file), keepsExisting: true, note: { language: 'en' as const, conditions } };

@@ -1,4 +1,7 @@
-/** Computes the JSON fields of offers, purchases and dry runs, which are not mere copies of a view's fields. */
+/**
+ * Builds the `--json` output for offers, purchases and dry runs. A dry run is a local check of a dataset against a request.
+ * This file has the fields that need renaming or computing, and cannot simply be copied from an operation's response.
+ */
 
 import { english } from '../../base/sentence.ts';
 import type { OfferView } from '../../operations/offers.ts';

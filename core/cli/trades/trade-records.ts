@@ -5,7 +5,10 @@ import type { RoleName } from '../../operations/shapes.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { askingOthers } from '../partial-results.ts';
 
-/** Asks the chain only if a record `needsChain`. If that fails, `show` gets the stored records and the error. */
+/**
+ * Passes the home's offers or purchases to `show`. The chain is queried only if `needsChain` is true for at least one record.
+ * If that query fails, `show` gets the stored records together with the error.
+ */
 export async function showRecords(
   call: Call,
   side: RoleName,

@@ -1,4 +1,7 @@
-/** Formats requests and trades for display. */
+/**
+ * Formats requests, their conditions and the state of trades as text for the command line. In a request, a slot is one column that the
+ * buyer asks for, and a claim is one condition on that column, such as "the mean is at most 3 bar".
+ */
 
 import type { AppError } from '../../base/app-error.ts';
 import { isFree } from '../../base/coins.ts';
@@ -27,8 +30,8 @@ export function notNeeded(why: string): void {
 }
 
 /**
- * Translates a version 2 state to the name that version 1 uses, because users' scripts depend on the version 1 names.
- * For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
+ * Returns the name to print for a sale's state. The names are those of version 1 of the trade protocol, because users' scripts depend on
+ * them. For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
  */
 export function stateLabel(state: SaleState, side: TradeSide): string {
   return {
@@ -107,7 +110,7 @@ const factLabels: Readonly<Record<string, string>> = {
   share: 'rows per million with the most frequent text',
 };
 
-/** Formats a figure of a claim. A time gets its zone, and a measurement gets `unit`. */
+/** Formats a condition's bound, or the value found in the data. A time is shown with its zone, and a measurement with `unit`. */
 function formatFigure(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
   if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : describeTime(timeOfBound(figure));
   if ((placeOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
@@ -115,7 +118,10 @@ function formatFigure(figure: string, { kind }: RequirementSlot, { fact }: Claim
   return Number.isInteger(days) && days > 0 ? `${days} ${days === 1 ? 'day' : 'days'}` : `${figure} ${unitForPeople(unit)}`;
 }
 
-/** Describes one condition. If the column's `unit` gives another number, adds that number: "at most 3 bar (43.51 psi)". */
+/**
+ * Describes one condition.
+ * If the owner's column has another `unit` than the request, adds the converted bound: "at most 3 bar (43.51 psi)".
+ */
 export function describeClaim(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
   const bound = formatFigure(boundOf(claim), slot, claim, unitAsked(slot));
   const converted = own === null ? '' : ` (${formatFigure(own, slot, claim, unit)})`;
@@ -136,7 +142,7 @@ export function requirementLine({ title, slots, keywords, named }: Requirement):
     .join('; ');
 }
 
-/** Warns about a published request whose units keep the right data from fitting. */
+/** Prints a warning for each requested column whose unit is misread, because suitable data would then not match the request. */
 export function printMisread({ slots }: Requirement): void {
   for (const sentence of slots.flatMap((slot) => misreadUnit(slot) ?? [])) print(`  ${english(sentence)}`);
 }

@@ -1,4 +1,7 @@
-/** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
+/**
+ * Builds the command line's texts about the parties that owners and buyers must trust. These are the judges, who check a sale if the buyer
+ * does not confirm it, and the contributors to the proving keys, with which proofs are made and checked.
+ */
 
 import type { TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/work/member.ts';

@@ -1,7 +1,8 @@
 /**
- * The commands for trades of version 1, with the output of the first release.
- * A command about one trade returns false, and does nothing, if that trade is not of version 1.
- * A list command takes the list of version 2 as `listNewer`, and prints its own entries after that list.
+ * Implements the commands for trades under version 1 of the trade protocol (docs/spec/version-1.md), with the same output as the first
+ * release. The current commands, which use version 2, call these functions to handle such older trades.
+ * A function about one trade returns false, and does nothing, if that trade is not of version 1.
+ * A list function takes `listNewer`, which prints the version 2 entries, and prints its own entries after them.
  */
 
 import { resolve } from 'node:path';
@@ -76,7 +77,7 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
 
 /** Runs `request continue`. */
 export async function continueRequest(call: Call, request: string): Promise<boolean> {
-  // Before the upgrade, version 2 reports that no request can be published.
+  // If the network has not been upgraded yet, let the version 2 command report that no request can be published.
   if (await call('version1.owns', {})) return false;
   return ifOwned(call, requestNamed(request), async ({ requestId }) => {
     const own = (await call('version1.requirements', {})).find((each) => each.requestId === requestId);
@@ -157,7 +158,7 @@ export async function listRequests(call: Call, home: string, listNewer: () => Pr
   for (const { requestId, state, sentence } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence}`);
 }
 
-/** Prints the list of version 2 if it is shown. Returns whether a list of version 1 follows. */
+/** Prints the version 2 list, if it applies to this home. Returns whether the caller should print the version 1 list after it. */
 async function isListedAfter(call: Call, listNewer: () => Promise<void>): Promise<boolean> {
   const { version1, version2 } = await call('version1.listed', {});
   if (version2) await listNewer();
@@ -168,7 +169,10 @@ async function isListedAfter(call: Call, listNewer: () => Promise<void>): Promis
 const offerNamed = (text: string) => () => ({ offerId: String(offerIdArgument(text)) });
 const requestNamed = (text: string) => () => ({ requestId: id32(text, 'request') });
 
-/** Runs `work` if the trade belongs to version 1. On an upgraded network, version 2 deals with an id that cannot be read. */
+/**
+ * Runs `work` if the trade belongs to version 1, and returns whether it did. `read` parses the trade's id.
+ * If the id is invalid and the network has been upgraded, returns false, so the version 2 command handles that id.
+ */
 async function ifOwned<Named extends RequestOf<'version1.owns'>>(
   call: Call,
   read: () => Named,

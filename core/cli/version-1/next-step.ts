@@ -1,4 +1,7 @@
-/** Describes the next step of a trade of version 1 (docs/spec/version-1.md). */
+/**
+ * Tells the user of the command line whose turn it is in a trade, and which command to run next.
+ * This file covers only trades under version 1 of the trade protocol (docs/spec/version-1.md).
+ */
 import type { RoleName } from '../../operations/shapes.ts';
 import type { MarketOfferView } from '../../operations/version-1.ts';
 import { command } from '../command-hints.ts';

@@ -1,8 +1,10 @@
 /**
  * The PBFT replica of one member (validator). It decides when to vote, lock, finalize and change the view.
+ * In each view, one group of validators, the primary, proposes the blocks.
+ * A certificate holds the votes of a quorum of groups, and a member's lock is the PREPARE certificate behind its latest COMMIT vote.
  * The replica trusts a message because of its verified signatures, never because of the peer that delivered it.
- * The replica's view never decreases, and the replica votes at height h only after block (h - 1) is final.
- * See paper section 6.10, steps 2 to 7. docs/spec/consensus.md explains the terms, and lists rules V1 to V4 under "View change".
+ * Its view never decreases, and it votes at height h only after block (h - 1) is final.
+ * See paper section 6.10, steps 2 to 7. docs/spec/consensus.md explains the other terms, and lists rules V1 to V4 under "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
@@ -106,7 +108,8 @@ export class Replica {
         this.#book.enter(record.view);
         this.#isEntered = true;
         this.#newView = record.newView;
-        // A NEW-VIEW can arrive after the first final block of its view. No empty block follows then.
+        // After a NEW-VIEW, the member normally expects a first block, even an empty one.
+        // But the NEW-VIEW can arrive after a block of its view is already final, and then no such block follows.
         this.#awaitsFirstBlock = record.newView !== null && this.#finalView !== record.view;
         break;
       case 'view-change':
@@ -323,7 +326,7 @@ export class Replica {
   }
 
   tick(): void {
-    // V3: after a member has sent a VIEW-CHANGE, its view timer stays stopped until a quorum has requested that view or a higher one.
+    // After a member has sent a VIEW-CHANGE, its view timer stays stopped until a quorum has requested that view or a higher one (rule V3).
     // An isolated member therefore moves at most one view ahead.
     // Right after a member recovers its lost votes, its timer keeps running, because the member has sent no VIEW-CHANGE for its view.
     const mayLeave =
@@ -353,7 +356,7 @@ export class Replica {
     const { height, view, blockHash } = certificate;
     if (view < this.view) return;
     if (this.#lock !== null && this.#lock.height === height && this.#lock.view >= view) return;
-    // V2: the PREPARE certificate is from the current view or a higher one, so this member may vote COMMIT in the certificate's view.
+    // The PREPARE certificate is from the current view or a higher one, so this member may vote COMMIT in the certificate's view (rule V2).
     this.#enterBy(view);
     const signed = this.#book.vote({ phase: 'commit', height, view, blockHash });
     if (signed.outcome === 'refused') return;
@@ -419,7 +422,7 @@ export class Replica {
       if (next < finalHeight + 1) return { kind: 'none' }; // this member must catch up first
       return newView.lockCertificate === null ? { kind: 'any' } : { kind: 'locked', hash: newView.lockCertificate.blockHash };
     }
-    // V2: without a NEW-VIEW, this member may vote PREPARE only in view 0, or in the view in which the previous block became final.
+    // Without a NEW-VIEW, this member may vote PREPARE only in view 0, or in the view in which the previous block became final (rule V2).
     if (this.view !== 0 && this.#finalView !== this.view) return { kind: 'none' };
     const lock = this.#lock;
     return lock !== null && lock.height === next ? { kind: 'own', hash: lock.blockHash } : { kind: 'any' };
@@ -467,7 +470,7 @@ export class Replica {
     this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
   }
 
-  /** V3: joins a view change that more than F groups have started. F is the tolerated number of unsafe groups. */
+  /** Joins a view change that more than F groups have started, where F is the tolerated number of unsafe groups (rule V3). */
   #joinViewChange(): void {
     const view = this.#viewChanges.viewToJoin(this.view);
     if (view !== null) this.#startViewChange(view, 'other groups started it');

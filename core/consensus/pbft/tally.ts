@@ -1,8 +1,8 @@
 /**
- * Combines the votes of members (validators) into group votes, and group votes into certificates.
- * The tally keeps a limited number of votes for each member and each group.
- * If a member sends too many votes, the tally evicts only votes of that member.
- * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
+ * Counts the consensus votes that a validator receives. Validators (members) are divided into groups.
+ * Matching votes from a majority of one group form a *group vote*, and matching group votes from a quorum of groups form a *certificate*.
+ * The tally keeps a limited number of votes for each member and each group. If a member sends too many votes, the tally evicts only votes
+ * of that member. The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';

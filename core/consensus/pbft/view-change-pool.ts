@@ -1,4 +1,8 @@
-/** Keeps the latest VIEW-CHANGE of each member, and builds a NEW-VIEW from them (rule V3 in docs/spec/consensus.md). */
+/**
+ * Collects the requests of validators (members) for a PBFT view change. In each view, one group of members proposes the blocks. If that
+ * group makes no progress, the members send VIEW-CHANGE messages to request the next view. This pool keeps each member's latest
+ * VIEW-CHANGE, and combines them into the NEW-VIEW message that starts the view (rule V3 in docs/spec/consensus.md).
+ */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import { type NewView, type ProvenViewChange, summaryOf } from '../view-change.ts';
 
@@ -36,8 +40,8 @@ export class ViewChangePool {
   }
 
   /**
-   * V3: returns the highest view that more than F groups have reached. F is the tolerated number of unsafe groups.
-   * Returns null unless that view is higher than the argument `view`.
+   * Returns the view whose view change this member should join: the highest view that more than F groups have reached (rule V3). F is the
+   * number of unsafe (Byzantine) groups that the network tolerates. Returns null unless that view is higher than the argument `view`.
    */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]

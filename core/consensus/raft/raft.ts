@@ -1,8 +1,9 @@
 /**
- * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader.
+ * Raft (Ongaro and Ousterhout, 2014) with pre-vote and check-quorum, as it runs inside each group of validators (members).
+ * The group elects at most one leader per term, and the leader replicates consensus messages, such as proposed blocks, as log entries.
  * Each log entry has its own signatures, so a follower uses an entry as soon as it arrives, without waiting for a Raft commit.
- * A fault in Raft can delay blocks, but can never make conflicting blocks final.
- * docs/spec/consensus.md, "Leader election", explains the differences from standard Raft: signed votes, cooldowns and one log per term.
+ * A fault in Raft can delay blocks, but can never make conflicting blocks final. docs/spec/consensus.md, "Leader election", explains the
+ * differences from standard Raft: signed votes, cooldowns and one log per term.
  */
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -215,7 +216,10 @@ export class Raft<Entry> {
   #campaignedAt = 0;
   #heartbeatAt = 0;
   #isLeaderSuspected = false;
-  /** The heartbeats that this member has sent or received since the last entry. */
+  /**
+   * The number of heartbeats that this member has sent or received since the last entry.
+   * Once it exceeds `heartbeatsBeforeRest`, a leader sends heartbeats less often, and a follower acknowledges only every second heartbeat.
+   */
   #idleHeartbeats = 0;
   #isAckPending = false;
   /**

@@ -60,7 +60,7 @@ export class CatchUp {
     }
   }
 
-  /** Sends final blocks. */
+  /** Asks the runtime to send the final blocks from `fromHeight` onwards to a member. */
   serve(to: MemberId, fromHeight: number): void {
     this.#parts.out.apply({ kind: 'serve', to, fromHeight });
   }

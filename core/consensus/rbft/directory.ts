@@ -1,11 +1,13 @@
 /**
- * Tracks the leaders and supervisors of the other groups (see `supervisorOf`).
+ * Tracks which validators (members) of the other groups should receive this member's consensus messages.
+ * In each group, these are the leader and one follower, the *supervisor* (see `supervisorOf`).
  * A member uses this information only to choose where to send messages. Wrong information causes delays, but never affects safety.
  */
 import { assert } from '../../base/assert.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import { leaderHintMs, tickMs } from '../limits.ts';
 
+/** A group's last known leader, with its Raft term and the tick at which its last message arrived. */
 interface Hint {
   readonly member: MemberId;
   readonly term: number;

@@ -1,4 +1,8 @@
-/** The inputs and outputs of the state machine. */
+/**
+ * The inputs and outputs of a validator's consensus state machine (machine.ts). The machine does no I/O itself.
+ * Its caller, the runtime, passes it events, and gets back records to store, messages to send and actions to carry out.
+ * A *member* is a validator that votes, and its *vote log* is the file in which it stores what it has signed.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
 import type { Evidence } from '../evidence.ts';
@@ -32,7 +36,10 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** Recovery is complete. This member may have forgotten votes at some heights, but each of those heights now has a final block. */
+  /**
+   * Note that the recovery from an incomplete vote log has ended.
+   * This member may have forgotten votes at some heights, but each of those heights now has a final block.
+   */
   | { readonly kind: 'recovered' }
   /** Send a proof of misbehaviour to the chain. */
   | { readonly kind: 'report'; readonly evidence: Evidence };
@@ -43,6 +50,7 @@ export interface Packet {
   readonly messages: readonly Message[];
 }
 
+/** The effects that the runtime must handle next: records for the vote log, messages for other members, and actions. */
 export interface Ready {
   readonly persist: readonly DurableRecord[];
   readonly send: readonly Packet[];

@@ -1,7 +1,7 @@
 /**
- * Detects a leader that sends heartbeats but does not replicate entries.
- * When a follower receives an entry from a peer other than its leader, it expects the leader to send the same entry.
- * If the leader does not do so in time, the follower suspects the leader of being faulty.
+ * Detects a faulty Raft leader in a group of validators: a leader that sends heartbeats, but does not replicate log entries such as
+ * proposed blocks and certificates. When a follower receives an entry from a peer other than its leader, it expects the leader to send the
+ * same entry. If the leader does not do so in time, the follower suspects the leader, which can lead to a new election.
  */
 import { expectedEntriesMax, replicationTimeoutMs, tickMs } from '../limits.ts';
 import type { Proposal } from '../proposal.ts';

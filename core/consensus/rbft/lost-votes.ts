@@ -1,7 +1,9 @@
 /**
- * Recovers a validator whose vote log was truncated or restored from a backup (docs/spec/consensus.md, "Vote recovery").
- * The validator asks its peers to send back the signatures that they received from it. It signs nothing until a quorum of groups replies.
- * The validator then skips every view in which it may have voted, and adopts the highest lock that its peers report.
+ * Recovers a validator (member) whose vote log, the file of everything that it has signed, was truncated or restored from a backup.
+ * Such a validator could accidentally contradict a vote that it has forgotten (docs/spec/consensus.md, "Vote recovery").
+ * The validator asks its peers to send back the signatures that they received from it, and signs nothing until a quorum of groups replies.
+ * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
+ * A *lock* is the PREPARE certificate behind a member's latest COMMIT vote.
  */
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
@@ -23,7 +25,10 @@ export class LostVotes {
   /** The highest view and lock that each peer reported. */
   readonly #views = new Map<MemberId, number>();
   readonly #locks = new Map<MemberId, Certificate>();
-  /** The peers that hold a forgotten signature, each with its final height when it last sent one. */
+  /**
+   * The peers that hold a signature of this member that the vote log lacks.
+   * The value is the peer's final height at the time when the peer last sent such a signature.
+   */
   readonly #holders = new Map<MemberId, number>();
   readonly #respondedAt = new Map<MemberId, number>();
   #finalHeight = 0;
@@ -43,7 +48,10 @@ export class LostVotes {
     return this.#state === 'recovering';
   }
 
-  /** Whether a peer holds a signature that the vote log lacks. The signer may be an original that still runs. */
+  /**
+   * Whether the recovery must wait, because a peer holds a signature that the vote log lacks.
+   * This validator may be a restored copy, while the original validator is still running and signing with the same key.
+   */
   get isWaiting(): boolean {
     return this.#holders.size > 0;
   }
@@ -79,7 +87,10 @@ export class LostVotes {
     });
   }
 
-  /** Handles a verified reply. */
+  /**
+   * Handles a peer's verified `votes-known` reply.
+   * Compares the returned signatures with the vote log, and notes the peer's view, lock and final height.
+   */
   onKnown(from: MemberId, known: KnownVotes): void {
     if (this.#state !== 'recovering' || known.nonce !== this.#nonce) return;
     const { book, replica, out } = this.#parts;
@@ -94,7 +105,9 @@ export class LostVotes {
       if (!this.isWaiting) out.transition(`waiting: member ${from} holds a signature that is missing from the vote log`);
       this.#holders.set(from, peerHeight);
     } else if (this.#holders.get(from) === peerHeight) {
-      // The peer has restarted. At a greater height this is unknown, because each final block clears a running original's votes too.
+      // The peer has lost the signature without finalizing a block, so it has restarted, and this member stops waiting for it.
+      // A reply at a greater height would prove nothing, because each final block clears the peer's votes, even if the original validator
+      // is still running.
       this.#holders.delete(from);
     }
     this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));

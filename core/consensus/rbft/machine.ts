@@ -164,12 +164,12 @@ export class RbftMachine {
     };
   }
 
-  /** Whether the recovery waits, because a peer holds a forgotten signature. */
+  /** Whether the recovery of lost votes must wait, because a peer holds a signature that this member's vote log lacks. */
   get isWaiting(): boolean {
     return this.#lostVotes.isWaiting;
   }
 
-  /** This group's supervisor, or null if there is no leader. */
+  /** This group's supervisor, which is the follower that also receives the other groups' votes. Null if there is no leader. */
   get supervisor(): MemberId | null {
     const { leader, term } = this.#raft;
     return leader === null ? null : supervisorOf(this.#committee, this.#group, { member: leader, term });
@@ -269,7 +269,8 @@ export class RbftMachine {
         return;
       case 'view-change':
         this.#watch.onViewChange(message.proven.viewChange);
-        // Restored members would keep each other waiting if they collected each other's old VIEW-CHANGEs. Current ones are resent.
+        // Do not collect VIEW-CHANGEs during the recovery of lost votes. Otherwise, members that were restored from backups would hold each
+        // other's forgotten signatures, and block each other's recovery. Nothing is lost, because peers resend their current VIEW-CHANGEs.
         if (!this.#lostVotes.isMute) this.#replica.onViewChange(message.proven);
         return;
       case 'pre-prepare':

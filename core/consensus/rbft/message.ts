@@ -1,4 +1,8 @@
-/** The messages between validators (members), and the verification of their signatures. */
+/**
+ * Defines the messages that validators (members) exchange, and verifies their signatures (docs/spec/consensus.md).
+ * Members are divided into groups: Raft runs inside each group, and PBFT runs among the groups.
+ * The *primary* is the group that currently proposes blocks, and a *certificate* holds the votes of a quorum of groups.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
 import { appendEntriesMax, catchUpBlocksMax, counterMax, knownVotesMax, messageTransactionsMax } from '../limits.ts';

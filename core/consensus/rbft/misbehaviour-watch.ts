@@ -1,7 +1,8 @@
 /**
- * Looks for misbehaviour in the messages that a validator receives. Reports one proof per signer and kind of misbehaviour.
- * Every validator runs these checks. In each group, only one follower (the *supervisor*) receives the other groups' votes directly.
- * The supervisor can therefore detect more misbehaviour than the other followers can.
+ * Looks for provable misbehaviour in the messages that a validator receives, such as two conflicting votes from the same signer.
+ * Reports one proof per signer and kind of misbehaviour.
+ * Every validator runs these checks. In each group of validators, only one follower (the *supervisor*) receives the other groups' votes
+ * directly. The supervisor can therefore detect more misbehaviour than the other followers can.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';

@@ -1,4 +1,7 @@
-/** The components of one validator's state machine that proposer.ts, catch-up.ts and lost-votes.ts all use. */
+/**
+ * The shared components of one validator's consensus state machine. machine.ts creates them, and passes them to its helpers in proposer.ts,
+ * catch-up.ts and lost-votes.ts.
+ */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import type { Replica } from '../pbft/replica.ts';
 import type { Tally } from '../pbft/tally.ts';

@@ -1,6 +1,7 @@
 /**
- * Stores the PRE-PREPAREs of the current and upcoming heights and views.
- * At each new height or view, the state machine processes the stored PRE-PREPAREs again. It also sends them to each new leader.
+ * Stores a validator's PRE-PREPAREs, the PBFT messages that carry a proposed block, for the current and upcoming heights and views.
+ * A PRE-PREPARE can arrive early, so the state machine processes the stored ones again at each new height or view.
+ * It also sends them to each new leader of its group.
  */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';

@@ -1,6 +1,7 @@
 /**
- * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. The leader prefers blocks in this order:
- * 1. The block on which the NEW-VIEW has a lock, or the block that this leader proposed before a restart.
+ * Proposes blocks while this validator (member) leads the *primary*, the group of validators that proposes in the current PBFT view.
+ * After a view change, it first builds the NEW-VIEW message that starts the view. The leader prefers blocks in this order:
+ * 1. The block that the NEW-VIEW requires (the locked block), or the block that this leader proposed before a restart.
  * 2. A valid block that an earlier leader of this group proposed.
  * 3. A newly built block.
  */
@@ -74,8 +75,8 @@ export class Proposer {
     }
     if (this.#building !== null) return;
     // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/spec/consensus.md).
-    // So the primary proposes at once, even if the block is empty.
-    // Later blocks must not be empty: `hasExecutable` stays true until the ledger has stored the last final block.
+    // So the primary proposes at once, even if the block is empty. Later blocks must not be empty.
+    // Checking `hasExecutable` does not ensure this, because it stays true until the ledger has stored the last final block.
     const { final, hasPendingWork, hasExecutable } = this.#parts.replica;
     const isFirstOfView = this.#parts.replica.newView !== null && final.certificate?.view !== slot.view;
     const mayBeEmpty = isFirstOfView && hasPendingWork;
@@ -84,7 +85,10 @@ export class Proposer {
     this.#parts.out.apply({ kind: 'build', ...slot, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
   }
 
-  /** Finds a valid block that an earlier leader proposed for this height and view. */
+  /**
+   * Finds a valid block that an earlier leader proposed for this height and view.
+   * Returns 'wait' while such a block is being fetched or validated, and null if there is none.
+   */
   #blockToAdopt(slot: Slot, now: number): ProposedBlock | 'wait' | null {
     const prePrepares = this.#parts.prePrepares.at(slot.height, slot.view);
     const hashes = new Set([

@@ -1,4 +1,7 @@
-/** Buffers the effects of a step until the runtime takes them. */
+/**
+ * Buffers the effects of a validator's consensus state machine, which does no I/O itself. The effects are records to write to disk,
+ * messages to send, actions to carry out, and log lines. The runtime (core/consensus/runtime.ts) takes them after each step.
+ */
 import type { MemberId } from '../committee.ts';
 import type { DurableRecord } from '../record.ts';
 import type { Action, Ready } from './effects.ts';

@@ -1,4 +1,7 @@
-/** A map that forgets everything when it is full, so a sender of ever new keys cannot fill the memory. */
+/**
+ * A cache with a memory limit, which drops all its entries when it is full.
+ * Its keys come from outside, such as the field names in a machine's messages, so an unbounded map could fill the memory.
+ */
 
 const KEY_LENGTH_MAX = 4000;
 /** An entry takes about this many bytes beside its key. */
@@ -17,7 +20,7 @@ export class BoundedMap<Value> {
     return this.#entries.get(key);
   }
 
-  /** Returns `value`. */
+  /** Stores `value`, unless the key is too long, and returns it. */
   set(key: string, value: Value): Value {
     if (key.length > KEY_LENGTH_MAX) return value;
     if (!this.#entries.has(key)) this.grow(ENTRY_BYTES + key.length);
@@ -25,7 +28,7 @@ export class BoundedMap<Value> {
     return value;
   }
 
-  /** Counts further bytes that a value takes. */
+  /** Adds `bytes` to the estimated size, for example for a large value. Clears the map if that exceeds the limit. */
   grow(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes <= this.#bytesMax) return;

@@ -1,12 +1,22 @@
-/** Tells from its words what the name of a field or column may mean. Case and separators do not matter (docs/spec/messages.md). */
+/**
+ * Guesses from the name of a message field or file column (a *key*) what it holds: a time, a quality code, a unit, a label that identifies
+ * a machine or sensor, or a value. The name is split into words, so case and separators mostly do not matter.
+ * `keyOf` returns all guesses for one name (docs/spec/messages.md).
+ */
 
 import { anyOf } from './any-of.ts';
 import { BoundedMap } from './bounded-map.ts';
 
-/** `sure` and `weak` keys are no series if they hold the time. `other` is the time of an unknown event, and `unrelated` of a known one. */
+/**
+ * What kind of time a field holds. If a `sure` or `weak` field supplies the timestamp, it is not stored as a series.
+ * `other` is the time of an unknown event, and `unrelated` that of a known one, such as the last calibration.
+ */
 export type TimeRole = 'sure' | 'weak' | 'measured' | 'updated' | 'sent' | 'other' | 'unrelated';
 export type QualityRole = 'quality' | 'status' | 'state' | 'code' | 'valid' | 'invalid' | 'ok' | 'error';
-/** `device` and `part` are bare nouns, whose number may also be a measurement. `never` is a state, a remark or a counter. */
+/**
+ * How a field may identify a machine or sensor. `device` and `part` are bare nouns such as `meter` or `phase`, whose number may also be a
+ * measurement. `never` is a state, a remark or a counter.
+ */
 export type LabelRole = 'id' | 'name' | 'device' | 'part' | 'quantity' | 'place' | 'other-id' | 'bare-id' | 'never';
 
 export interface Key {
@@ -20,21 +30,21 @@ export interface Key {
   readonly label: LabelRole | null;
   /** What the last word says about the field `stem`. */
   readonly suffix: QualityRole | 'unit' | 'time' | null;
-  /** Whether the value may be part of the path of a series. */
+  /** Whether the field's value may become part of a series' name, as that of `deviceId` does. */
   readonly owner: 'always' | 'as-text' | 'in-entry' | null;
-  /** A header describes the object around it. */
+  /** Set for a field such as `tags` or `meta`, whose content describes the enclosing object. */
   readonly header: 'tags' | 'header' | null;
-  /** The key says nothing about what is measured, as `value` does. */
+  /** Whether the name is generic, like `value`, and does not say what is measured. */
   readonly isValue: boolean;
   readonly isUnit: boolean;
   readonly isHex: boolean;
-  /** The text `1.10` in such a field is not the number 1.1. */
+  /** Whether the field's text must be kept as written. For example, the version `1.10` is not the number 1.1. */
   readonly isVerbatim: boolean;
-  /** Beside such a field, `channel` and `quality` are measurements. */
+  /** Whether the field is a statistic such as `rssi` or `oee`. Next to such a field, `channel` and `quality` are measurements. */
   readonly isStatistic: boolean;
 }
 
-// These five patterns decide the names and types of stored series. A wider one would rename series that feeds sell.
+// Do not widen these five patterns. They decide the names and types of stored series, so a change would rename series that feeds sell.
 const TIME_KEY = /^(?:[@_]?time_?stamp(?:_?(?:ms|utc))?|_?time|ts|date_?time|epoch|(?:source|event|sample)_?time(?:stamp)?|measured_?at)$/i;
 const WEAK_TIME_KEY =
   /^(?:t|date|utc|unix_?time(?:stamp)?|(?:ts|epoch|timestamp)_?[mun]?s|(?:ts|time)_?(?:utc|iso)|(?:recorded|observed|sampled)_?at)$/i;
@@ -137,7 +147,7 @@ export function splitKeyWords(text: string): string[] {
 function classify(text: string): Key {
   const words = splitKeyWords(text);
   const word = words.join('');
-  // `ai_status1` describes `ai1`.
+  // Skip a trailing number when looking for the suffix, because `ai_status1` describes `ai1`.
   const suffixAt = words.length - (/\d$/.test(word) ? 2 : 1);
   return {
     text,

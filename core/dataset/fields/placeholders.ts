@@ -1,4 +1,7 @@
-/** Tells a reading from a number that a program wrote because it had none. Files and messages share these rules. */
+/**
+ * Recognises placeholders: numbers such as -999 or 0 that a program wrote because it had no reading. The rules use the range of the series'
+ * other readings, and the quality code (the "mark") that came with the value. They apply both to imported files and to machines' messages.
+ */
 
 import { unitInSi } from '../table/units.ts';
 import { readUnit } from '../units/spelling.ts';
@@ -12,9 +15,9 @@ export const SENTINELS: ReadonlySet<number> = new Set([
 ]);
 /** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
 export const OVERFLOW = 1e30;
-/** Without readings to compare it with, a smaller sentinel may be a reading. */
+/** If there are no readings to compare with, only a sentinel above this magnitude counts as a placeholder. */
 const SURE_SENTINEL_MIN = 9000;
-/** A cold room or a freezer may really reach 0 °C. */
+/** A 0 is suspect only if all other readings are at least this high, because a cold room or a freezer may really reach 0 °C. */
 const WARM_MIN = 10;
 
 const TARGET = /set.?p|soll|target|(?<![a-z])sp(?![a-z])|delta|diff/i;

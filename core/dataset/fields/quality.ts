@@ -1,4 +1,7 @@
-/** The words and codes with which messages and files mark a value as good or bad. */
+/**
+ * Interprets the quality field that may accompany a reading in a message or file. It knows the common English and German words, boolean
+ * flags, and the status codes of OPC UA and OPC Classic. The result is a `Verdict` on whether the reading can be trusted.
+ */
 
 import { anyOf } from './any-of.ts';
 import { keyOf, type QualityRole } from './keys.ts';
@@ -23,7 +26,7 @@ const UNMEASURED = anyOf(`(?:status|quality|opcquality)?(?:(?:uncertain|stale|in
   unsicher iotimeout (?:draht|f(?:ü|ue)hler)bruch sensorfehler no(?:data|value|sensor|response)`);
 export const FAILED = anyOf(`err.* .*error fail.* .*fail(?:ed|ure) fault.* nok notok false no offline disconnected notconnected unavailable
   (?:status|quality|opcquality)?(?:bad|uncertain|invalid).* notgood unreliable suspect substituted outofservice (?:over|under)(?:range|flow) schlecht fehler`);
-/** A value beside such a word is the reading that raised the alarm. */
+/** Words for alarms. They do not make a value bad, because the value is the reading that raised the alarm. */
 export const ALARM =
   anyOf(`(?:too|very)?(?:high|low|hi|lo|hh|ll){1,2}(?:alarm|limit|warning)? .*alarm(?:high|low)? warn(?:ing|ung)? alert critical
   outof(?:range|limits?|spec|tolerance) (?:above|below|over|under)limit (?:limit|threshold)(?:exceeded)? grenzwert.*`);
@@ -45,12 +48,18 @@ export interface QualityField {
   readonly isBesideValue: boolean;
 }
 
-/** Some programs write the status as a signed number. Ignition's errors then begin at -2^30. */
+/**
+ * Whether an OPC UA status is bad or uncertain.
+ * Some programs write the status as a signed number, and the errors of the SCADA system Ignition then begin at -2^30.
+ */
 export function isUaFailure(code: number): boolean {
   return code >= UA_UNCERTAIN || code < -UA_UNCERTAIN / 2;
 }
 
-/** The lower half of an OPC UA status has flags, and may have info bits about limits and history. One bit says if it does. */
+/**
+ * Whether a number is a well-formed, good OPC UA status.
+ * Its lowest ten bits, which describe limits and history, may be set only together with the bit `UA_INFO_TYPE`.
+ */
 export function isUaGood(code: number): boolean {
   const hasInfo = (code & UA_INFO_TYPE) !== 0;
   return code >= 0 && code < UA_UNCERTAIN && (code & UA_RESERVED) === 0 && (hasInfo || code % UA_INFO_TYPE === 0);

@@ -1,4 +1,7 @@
-/** Finds what an imported file holds beyond its table. A buyer who gets the original file gets all of that. */
+/**
+ * Lists what an imported file contains besides the imported table, such as other sheets, columns or remarks.
+ * The owner needs to know this, because a buyer who gets the original file gets all of it.
+ */
 import { z } from 'zod';
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { titleList } from '../table/cut-plan.ts';
@@ -18,7 +21,10 @@ export const beyondShape = z.strictObject({
 });
 export type BeyondTable = z.infer<typeof beyondShape>;
 
-/** `kept` has the places of the imported columns or sensors. It is undefined if all were imported. */
+/**
+ * Collects the content that was not imported.
+ * `kept` has the indexes of the imported columns or sensors, and is undefined if all were imported.
+ */
 export function beyondTable(
   { recipe, packedBeside: files = [] }: Reading,
   importOptions: ImportOptions,
@@ -54,7 +60,7 @@ export function beyondSentences({ files = [], sheets, columns, lines, isExcerpt 
   ];
 }
 
-/** Rewords a decision that says what stays in the original file, for a dataset that does not keep that file. */
+/** Rewords a note of the import that says what remains in the original file, for a dataset that does not keep that file. */
 export function withoutOriginal(decision: LocalizedText): LocalizedText {
   if (typeof decision === 'string' || !decision.template.includes('the original file')) return decision;
   const [first = '', second = ''] = decision.values;
@@ -77,7 +83,7 @@ const aboutValues = new Set<string>([
   'badUnknowns',
 ]);
 
-/** Returns equal texts for options that give equal titles and times. */
+/** Returns a key for comparing import options. Options with the same key give the same column titles and times. */
 export function readingKey(importOptions: ImportOptions): string {
   const decisive = Object.entries(importOptions).filter(([name]) => !aboutValues.has(name));
   return JSON.stringify(decisive.sort(([left], [right]) => (left < right ? -1 : 1)));

@@ -1,6 +1,8 @@
 /**
- * Checks a plan against all rows, because it is made from the first ones.
- * Invariant: every choice holds for the whole file, or becomes a question. So the order of the rows decides nothing in silence.
+ * Verifies an import's *plan* against the whole file. The plan says how to read the file, such as its decimal mark and date order, and is
+ * guessed from the first rows. A *pass* reads all rows and collects statistics, with which each check here corrects the plan.
+ * Invariant: every choice either holds for the whole file or becomes a question for the owner.
+ * The order of the rows therefore never decides anything silently.
  */
 
 import { classOf } from './columns/cell-class.ts';
@@ -16,7 +18,7 @@ import { Gaps, isGapAt } from './rows/gaps.ts';
 import { eachFileRow, otherOrderOf } from './rows/rows.ts';
 import { planWithLaterTimes } from './time/missed-times.ts';
 
-/** A plan, and a pass over all rows that gave the same as a pass with this plan would. */
+/** A plan, with statistics of all rows that are valid for this plan. */
 interface Checked {
   readonly plan: Plan;
   readonly pass: Pass;
@@ -28,7 +30,10 @@ interface Job {
   read(plan: Plan): Promise<Checked>;
 }
 
-/** Most files are read once. Each check reads the file again only if it changes the plan, or cannot tell from the last pass. */
+/**
+ * Makes a plan and runs all checks. Most files are read only once.
+ * A check reads the file again only if it changes the plan, or needs more than the last pass has collected.
+ */
 export async function checkedPlan(source: RowSource, options: ImportOptions, readRows: (plan: Plan) => Promise<Pass>): Promise<Checked> {
   const job = { source, options, read: async (plan: Plan) => ({ plan, pass: await readRows(plan) }) };
   let checked = await job.read(await planWithLaterTimes(source, options));
@@ -38,7 +43,7 @@ export async function checkedPlan(source: RowSource, options: ImportOptions, rea
 
 async function withMarks({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
   const notations = pass.columns.map(({ notation }) => notation);
-  // A pass does not look at the cells of a valid time.
+  // A pass skips the cells of valid times, so take their notation from the sample.
   for (const { column } of plan.time?.parts ?? [])
     notations.splice(column, 1, ...notationsOf(plan.layout.sample.map((cells) => [cells[column] ?? ''])));
   const marks = marksOf(notations, source, options.decimalMark);
@@ -46,7 +51,10 @@ async function withMarks({ plan, pass }: Checked, { source, options, read }: Job
   return keyOf(marks) === keyOf(plan) ? { plan: { ...plan, ...marks }, pass } : read({ ...plan, ...marks });
 }
 
-/** The owner is asked if neither order fits all dates, or if only the order that was not chosen does. */
+/**
+ * Checks the order of day and month.
+ * The owner is asked if neither order fits all dates, or if only the order that the owner did not choose fits.
+ */
 async function withDateOrder(checked: Checked, { options, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
   if (plan.time === null || pass.notes.redated === 0) return checked;
@@ -86,7 +94,9 @@ async function withFlags(checked: Checked, { source, options, read }: Job): Prom
   return flags.length === 0 ? checked : read({ ...plan, qualities: [...plan.qualities, ...flags] });
 }
 
-/** Whether a 0 beside a fault is a placeholder depends on the other readings of its series. */
+/**
+ * Adds each series' range of trusted readings to the plan. That range decides whether a 0 with a fault code is a placeholder or a reading.
+ */
 async function withLevels(checked: Checked, { source, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
   const doubted = [...pass.notes.doubted.values()];

@@ -1,4 +1,8 @@
-/** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
+/**
+ * Builds the texts that the owner sees when importing a file.
+ * A *decision* is a sentence that explains how the file was read, such as which line is the header.
+ * A *question* concerns ambiguous content: it has `choices`, and `answers` holds the import options that each choice sets.
+ */
 
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { classOf, looksLikeTime } from './columns/cell-class.ts';
@@ -26,7 +30,10 @@ export function columnId(column: number): string {
   return `(column ${column + 1})`;
 }
 
-/** Identifies a column in an answer. A name still fits after the columns were reordered. */
+/**
+ * Identifies a column in an import option.
+ * It prefers a unique name to the number, because a name still fits if later files reorder their columns.
+ */
 export function optionName({ names }: Layout, column: number): string {
   const name = names[column];
   return name && columnsNamed(names, name).length === 1 ? name : columnId(column);

@@ -1,6 +1,7 @@
 /**
- * Decides whether a file may be imported while nobody is looking. A doubt is a question or a loss of the file's reading.
- * Each doubt has a topic, which stays the same from file to file. A preset lists the topics that the owner has seen and accepted.
+ * Decides whether a file may be imported unattended, for example from a watched folder. A *doubt* is an open question about the file, or a
+ * loss such as rounding. Each doubt has a *topic*, an identifier that stays the same from file to file. The file may be imported only if
+ * its preset (the saved import settings) lists all its topics as accepted by the owner.
  */
 import { AppError } from '../../base/app-error.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
@@ -22,7 +23,10 @@ export function topicsOf(reading: Doubtful): string[] {
   return doubtsOf(reading).map(({ topic }) => keyOf(topic));
 }
 
-/** A preset without a list of topics was saved from a form that showed UTC as the zone, unless the owner chose another zone. */
+/**
+ * Returns the topics that a preset accepts. A preset without such a list accepts only the time zone, because the form from which it was
+ * saved showed UTC unless the owner chose another zone.
+ */
 export function acceptedBy({ accepted }: Pick<Preset, 'accepted'>): readonly string[] {
   return accepted ?? [keyOf(['zone'])];
 }

@@ -79,11 +79,16 @@ export const importOptionsSchema = z.strictObject({
   quality: texts.exactOptional(),
   /** What the codes in those columns mean. */
   codes: z.record(text, z.enum(['good', 'bad'])).exactOptional(),
-  /** These codes count as bad wherever their meaning is in doubt. Vouchsafe 0.3.0 assumed that, and a preset may have accepted it. */
+  /**
+   * These quality codes count as bad if their meaning is unclear. Vouchsafe 0.3.0 assumed that, and saved import settings may rely on it.
+   */
   badUnknowns: texts.exactOptional(),
-  /** What files are that cover the same time. `keep` puts all their rows into the same columns. */
+  /**
+   * How to treat several files that cover the same time: as different `sensors`, as a `correction`, or `keep` all their rows in the same
+   * columns.
+   */
   overlap: z.enum(overlaps).exactOptional(),
-  /** The burst to read, counted from 1, if the times of all bursts do not fit one table. */
+  /** Which burst (a run of dense samples) to read, counted from 1, if one table cannot store the exact times of all bursts. */
   burst: z.int().min(1).exactOptional(),
   /** Overrides the detected kind (number or text) of a column or sensor. Each key identifies one column or one sensor. */
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
@@ -120,7 +125,10 @@ export type ImportOptions = Readonly<z.infer<typeof importOptionsSchema>>;
  */
 export const placeOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
 
-/** Reads the original file of stored data without splitting machines or emptying bad values, as it was read when it was stored. */
+/**
+ * Options that turn off the splitting by machine and the removal of bad values.
+ * They reread the original file of stored data in the way that it was read when it was stored.
+ */
 export const asWritten: ImportOptions = { split: [], quality: [] };
 
 /** Adds units from a request or a preset. They apply only to columns for which neither the file nor `importOptions` gives a unit. */

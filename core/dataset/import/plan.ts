@@ -1,6 +1,7 @@
 /**
- * The plan for reading a file: where its table is, and how its times and sensors are written.
- * All parts of the import share these types.
+ * The types that all parts of the file import share. A `RowSource` supplies a file's raw rows.
+ * From a sample of them, the import derives a `Plan`, which says where the table is (`Layout`), how its times are written (`TimePlan`), and
+ * which columns identify sensors or state the quality of values. Anything ambiguous becomes a `Question` for the user.
  */
 
 import type { LocalizedText, Sentence } from '../../base/sentence.ts';
@@ -110,7 +111,10 @@ export interface SeriesColumns {
   /** The columns that together identify the sensor. */
   readonly keys: readonly number[];
   readonly value: number;
-  /** Set if each of these columns gives a series for each key. `value` is then the one that the unit column describes. */
+  /**
+   * Set if a row has several value columns, each of which gives one series per machine.
+   * `value` is then the column that the unit column describes.
+   */
   readonly values?: readonly number[];
   /** The keys that the owner is asked about. */
   readonly doubtful?: readonly number[];
@@ -125,7 +129,7 @@ export interface LabelColumn {
   readonly column: number;
   readonly strength: 'sure' | 'possible' | 'unnamed';
   readonly isText: boolean;
-  /** Set if the title fits a machine as well as a phase or a sample. */
+  /** Set if the title could mean a machine, but could also count phases or samples. */
   readonly mayCount?: boolean;
 }
 
@@ -133,12 +137,15 @@ export interface LabelColumn {
 export interface QualityColumn extends QualityField {
   readonly column: number;
   readonly targets: readonly number[];
-  /** The system of its codes. With `plain`, it is unknown. With `data`, the column has turned out to mark nothing. */
+  /**
+   * The system of the column's codes, such as OPC Classic or OPC UA.
+   * `plain` means an unknown system, and `data` that the column has proved to be ordinary data.
+   */
   readonly scheme: 'classic' | 'ua' | 'wonderware' | 'edge' | 'nem12' | 'plain' | 'data';
   /** The owner's answers, by the code in lower case. */
   readonly answers: NonNullable<ImportOptions['codes']>;
   readonly badUnknowns: readonly string[];
-  /** Set if only these codes say something, because the column is a mark only by its values (flags.ts). */
+  /** Set if the column was recognised only by its values (flags.ts). Only these codes then say anything about quality. */
   readonly suspects?: readonly string[];
   /** The unknown code that is assumed to be good. */
   readonly usual: string | null;
@@ -157,15 +164,15 @@ export interface CodeTally {
   gaps: number;
 }
 
-/** A value that looks like a placeholder, beside a mark that leaves a doubt. */
+/** A value that looks like a placeholder, such as 0, and whose quality code is neither clearly good nor clearly bad. */
 export interface DoubtedValue {
-  /** The key of its series in the plan's `levels`. With the code, it gives the level of the values beside that code. */
+  /** The key of the value's series in `Plan.levels`. Appending `code` gives the key for the range of the values with that code. */
   readonly series: string;
   readonly code: string;
   /** NaN for a text. */
   readonly value: number;
   readonly verdict: 'fault' | 'unclear';
-  /** Whether the quantity rests at 0. */
+  /** Whether the quantity is normally 0 while the machine stands still. Null if unknown. */
   readonly rests: boolean | null;
   readonly isGap: boolean;
 }
@@ -252,7 +259,10 @@ export interface Plan {
   /** The other columns that could tell machines apart, although their names do not suggest it. */
   readonly faint: readonly number[];
   readonly qualities: readonly QualityColumn[];
-  /** The level of each series that a mark describes, by its column and label. Set only if a gap depends on it. */
+  /**
+   * The range of values of each series that has a quality column, by column and machine.
+   * Set only if it is needed to recognise placeholders.
+   */
   readonly levels?: ReadonlyMap<string, Level>;
   readonly isWorkbook: boolean;
   /** The columns that may hold durations, by column index. */

@@ -15,7 +15,10 @@ export interface Preset {
   readonly accepted?: readonly string[];
 }
 
-/** Keeps what the owner accepted in Vouchsafe 0.3.0, where the assumed answer about an unknown code was the opposite. */
+/**
+ * Adapts a preset from Vouchsafe 0.3.0, which treated unknown quality codes as bad by default.
+ * The codes that the owner accepted then still count as bad.
+ */
 export function withAcceptedCodes(preset: Preset): Preset {
   const badUnknowns = codesAcceptedAsBad(preset.accepted ?? []);
   return badUnknowns.length === 0 ? preset : { ...preset, answers: { badUnknowns, ...preset.answers } };
@@ -29,7 +32,9 @@ export function presetFor(presets: readonly Preset[], header: readonly string[])
   );
 }
 
-/** Whether a preset still means the same columns in a header with more of them. One that it names by number must not have moved. */
+/**
+ * Whether a preset also fits a header with additional columns. If the preset refers to columns by number, its columns must not have moved.
+ */
 export function fitsWider({ header: own, answers, units, columns }: Preset, header: readonly string[]): boolean {
   const { codes: _codes, badUnknowns: _unknowns, missing: _missing, readings: _readings, ...aboutColumns } = answers;
   const usesNumbers = /"(?:\d+|\(column \d+\))"/.test(JSON.stringify([aboutColumns, units, columns]));

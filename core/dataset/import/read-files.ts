@@ -1,4 +1,8 @@
-/** Reads one table from a file, or joins the tables of several files. */
+/**
+ * Inspects the files of one import, and describes them as a single table (a `Reading`).
+ * A file may hold several tables, below each other or side by side, and several files may continue or overlap each other.
+ * This file detects those cases, and rearranges the rows for `readTable`.
+ */
 
 import { isAppError } from '../../base/app-error.ts';
 import { classOf } from './columns/cell-class.ts';
@@ -26,7 +30,7 @@ export async function readFiles(
   const files = withNameDates(given, importOptions) as typeof given;
   if (files.length === 1) return withSides(await readFile(files[0].source, importOptions, withScratch), importOptions, withScratch);
   const parts: NamedSource[] = [];
-  // Each plan is made between two reads, where the work can be cancelled.
+  // Plan each file inside this loop, so that the work can be cancelled between two files.
   const plans: Plan[] = [];
   for (const { name, source } of files) {
     const part = { name, source: await named(name, async () => chosenTables(source, await tablesIn(source), importOptions)) };
@@ -37,7 +41,7 @@ export async function readFiles(
   const { start: _, ...others } = importOptions;
   const arranged = await eachWithSides(parts, importOptions);
   const joined = joinedRows(arranged, importOptions, arranged === parts ? plans : undefined);
-  // These options may name sensors that exist only after the files are told apart.
+  // Leave out these options at first. They may name sensors that exist only after overlapping files have been separated.
   const { kinds, units, ...general } = others;
   const reading = await readTable(joined, general, withScratch);
   const merged = await withOverlaps(joined, reading.recipe, importOptions);
@@ -52,7 +56,7 @@ export function headerOf(files: readonly NamedSource[], importOptions: ImportOpt
   return joinedNames(withNameDates(files, importOptions).map(({ source }) => planOf(source, importOptions).layout.names));
 }
 
-/** Leaves out the files that end with their header, such as that of an idle day. Such a file may have titles and units too. */
+/** Drops the files that have a header but no data, such as the file of an idle day. */
 export function withoutIdle(files: readonly NamedSource[]): readonly NamedSource[] {
   if (files.length < 2) return files;
   const isTyped = (cells: readonly string[]) => cells.some((cell) => /^(number|time)$/.test(classOf(cell)));
@@ -65,15 +69,15 @@ export function withoutIdle(files: readonly NamedSource[]): readonly NamedSource
     );
   };
   const filled = files.filter(hasValues);
-  // Tables of texts have no numbers at all.
+  // If no file has numbers or times, the tables consist of text, so keep every file that has a row below its header.
   return filled.length > 0
     ? filled
     : files.filter(({ source }) => source.first.some(({ cells }, row) => (row > 0 || source.header) && cells.some(Boolean)));
 }
 
 /**
- * Reads the file again if it turns out to have tables side by side.
- * The rows and columns of a joined reading describe the file as it is.
+ * Reads the file again if it has tables side by side.
+ * If these are joined, the result's `rows` and `columns` still describe the original file.
  */
 async function withSides(reading: Reading, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
   const { source, plan, columns: recipes } = reading.recipe;
@@ -88,7 +92,10 @@ async function withSides(reading: Reading, importOptions: ImportOptions, withScr
   return { ...again, rows: reading.rows, header: reading.header, columns };
 }
 
-/** If the times differ in one file, all files are treated alike. They would otherwise have different columns. */
+/**
+ * Handles side-by-side tables in several files.
+ * If the tables' times differ in one file, all files are rearranged, because they would otherwise have different columns.
+ */
 async function eachWithSides(parts: readonly NamedSource[], importOptions: ImportOptions): Promise<readonly NamedSource[]> {
   const arranged: NamedSource[] = [];
   let isNeeded = importOptions.sideBySide !== undefined;

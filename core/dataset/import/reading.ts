@@ -1,6 +1,7 @@
 /**
- * Inspects a table: its columns, its times and its sensors.
- * The result reports every decision to the user, and has a question for every ambiguity.
+ * Inspects a table before it is imported. `readTable` makes a *plan* for parsing the file, and collects statistics in a *pass* over all
+ * rows. The result, a `Reading`, describes the columns, times and sensors, and has the *recipe* with which the import converts the cells.
+ * It also lists every decision for the user, and a question for every ambiguity.
  */
 
 import { type LocalizedText, say } from '../../base/sentence.ts';
@@ -94,7 +95,7 @@ export async function readTable(
   return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
-/** An error code is far from the good ones, but it is no outlier. */
+/** Excludes OPC quality columns from the search for outliers. An error code is far from the good codes, but is not an outlier. */
 function withoutCodes(reading: Reading): Reading {
   const { recipe } = reading;
   const marks = new Set(recipe.plan.qualities.filter(({ scheme }) => scheme === 'classic' || scheme === 'ua').map(({ column }) => column));
@@ -103,7 +104,10 @@ function withoutCodes(reading: Reading): Reading {
   return { ...reading, recipe: { ...recipe, columns: recipe.columns.filter(isMeasured), series } };
 }
 
-/** `limits` has the size above which numbers count as missing, by the position of a column or the key of a sensor. */
+/**
+ * Makes one pass over all rows, and collects their statistics.
+ * `limits` has the magnitude above which numbers count as missing, by column index or sensor key.
+ */
 async function readRows(
   source: RowSource,
   plan: Plan,
@@ -149,7 +153,7 @@ async function readRows(
     addSensors?.(cells, line, time);
   });
   const constants = new Set(constantIds(plan, columns));
-  // A machine need not have every column.
+  // Drop the series that are empty, because not every machine has every column, and those that only repeat a constant id.
   const unused =
     seriesColumns?.values === undefined
       ? []
@@ -189,7 +193,7 @@ function sensorCollector(
         series.set(ownText(key), sensor);
       }
       const cell = cells[position] ?? '';
-      // Without keys, an empty cell is the column of another file.
+      // A table without key columns comes from joined files. An empty cell there belongs to another file's column, so it is not counted.
       if (cell === '' && columns.keys.length === 0) continue;
       sensor.rows++;
       const unit = columns.unit < 0 || position !== columns.value ? '' : (cells[columns.unit] ?? '').trim();

@@ -1,4 +1,8 @@
-/** The result of reading a file: what it holds, and the recipe with which an import converts its cells. */
+/**
+ * The types that describe an inspected file before it is imported.
+ * A `Reading` is the report for the user: the columns, times and sensors, with the importer's decisions and questions.
+ * Its `Recipe` has the settings with which the import then converts the cells. A `Pass` holds the statistics from which both are derived.
+ */
 import type { LocalizedText } from '../../base/sentence.ts';
 import type { LabelSurvey } from './columns/label-survey.ts';
 import type { NumberSummary } from './columns/numbers.ts';
@@ -89,7 +93,10 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly sentinels: ReadonlySet<number>;
   /** Numbers above this size count as missing. */
   readonly limit: number;
-  /** In a text column, a mark such as `none` may be a real value. The owner has said so for `marksKept`, and is asked about the others. */
+  /**
+   * In a text column, a word such as `none` may be a real value instead of a missing one.
+   * The owner has confirmed that for `marksKept`, and is asked about `doubtfulMarks`.
+   */
   readonly marksKept: ReadonlySet<string>;
   readonly doubtfulMarks: readonly string[];
   /** The unit that only some of the cells have, such as the `%` in a column of `0.45` and `50 %`. */

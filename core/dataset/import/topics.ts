@@ -1,4 +1,9 @@
-/** A topic identifies a question or a loss in a preset, in any wording. Presets store topics, so never change a kind or its subjects. */
+/**
+ * An import can ask the owner questions, and can report losses such as rounding.
+ * A *topic* identifies such a question or loss independently of its wording: it has a kind, followed by subjects such as a column name.
+ * A *preset*, which is a saved set of import options, stores the topics that the owner has accepted, so that later files can be imported
+ * unattended. Because topics are stored, never change a kind or its subjects.
+ */
 
 export type Topic = readonly [
   kind: keyof typeof releasedKeys | 'durations' | 'quality-code' | 'split' | 'overlap' | 'bursts' | 'no-time',
@@ -10,15 +15,16 @@ export function keyOf(topic: Topic): string {
   return JSON.stringify(topic);
 }
 
+/** Returns whether an unattended import may continue despite this question or loss. `accepted` holds the keys that the preset stores. */
 export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   const [kind, ...subjects] = topic;
-  // Both readings of such a column keep every value, so an unattended import does not wait for the answer.
+  // Both ways to read a column of durations keep every value, so an unattended import does not wait for the answer.
   if (kind === 'durations') return true;
-  // The rounding of the times is a loss with its own topic.
+  // This question needs no answer, because any rounding of the times is reported as a loss with its own topic.
   if (kind === 'bursts') return true;
-  // Without placeholders, the same answer keeps every value.
+  // The owner has accepted this code in a file with placeholder values. In a file without placeholders, the same answer keeps every value.
   if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
-  // No row of such a file has a date, so its preset is one for tables without times.
+  // No row of the file has a date, so the preset is taken to be meant for tables without times.
   if (kind === 'no-time' && subjects[1] === 'timeless') return true;
   const writers: Partial<Record<Topic[0], KeyWriter>> = releasedKeys;
   const releasedKey = writers[kind]?.(...subjects);
@@ -31,7 +37,10 @@ export function codesAcceptedAsBad(accepted: readonly string[]): string[] {
 
 type KeyWriter = (...subjects: string[]) => string;
 
-/** The keys in the presets of release c9ea441. They are stored data, and stay as they are when a message is reworded. */
+/**
+ * Builds the keys under which version 0.1.0 stored accepted topics in presets.
+ * They look like messages, but they are stored data, and must not change when a message is reworded.
+ */
 const releasedKeys = {
   encoding: () => 'The file does not name its encoding. Which of these texts is right?',
   sheet: () => 'Which sheet holds the data?',

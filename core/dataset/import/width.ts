@@ -1,4 +1,7 @@
-/** Refuses a table that is too wide, before its rows are read (docs/spec/import.md, "Limits"). */
+/**
+ * Refuses the import of a table that has too many columns.
+ * These checks run before all rows are read, so that a very wide file fails quickly (docs/spec/import.md, "Limits").
+ */
 
 import { COLUMNS_MAX } from '../table/constants.ts';
 import { sidesOf } from './layout/side-by-side.ts';
@@ -7,11 +10,16 @@ import type { RowSource } from './plan.ts';
 import { tooManyColumns, tooManyKeys, tooWide } from './refusals.ts';
 import { planOf } from './rows/rows.ts';
 
-/** The limit for a file, of which a dataset records at most `COLUMNS_MAX`. */
+/** The maximum number of columns in a file. A dataset can hold at most `COLUMNS_MAX` of them. */
 const FILE_COLUMNS_MAX = 100_000;
-/** An absent cell takes no room in a JSON file, but as much time as any other. */
+/**
+ * Limits the cells that JSON records may omit. An omitted cell takes no space in the file, but costs as much time to import as any other.
+ */
 const ABSENT_CELLS_MAX = 200_000_000;
-/** This part of a table is quick to plan, and has too many values even if each has a quality beside it. */
+/**
+ * The size of the top left corner of a table, on which a quick detection runs.
+ * The corner is wide enough to exceed the column limit even if each value has a quality column beside it.
+ */
 const CORNER = { rows: 20, columns: 2.5 * COLUMNS_MAX };
 /** These options may name a line or a column outside the corner. */
 const layoutOptions = ['headerLine', 'unitsLine', 'dataLine', 'time', 'start', 'sensor', 'value', 'split', 'quality'] as const;
@@ -43,7 +51,7 @@ export function requireRecordable(source: RowSource, importOptions: ImportOption
   const plan = isDetected ? planOf(cornerOf(source), {}) : planOf(source, importOptions);
   const { layout, time, series, labels, faint, qualities } = plan;
   if ((series !== null && series.values === undefined) || sidesOf(plan) !== null) return;
-  // A split by machines drops their names, the qualities and the empty columns.
+  // If the table is split by machine, the columns with machine names, the quality columns and the empty columns are dropped.
   const maySplit = series !== null || labels.length + faint.length > 0 || width > CORNER.columns;
   const dropped = new Set([...(time?.parts ?? []), ...(maySplit ? [...labels, ...qualities] : [])].map(({ column }) => column));
   const isKept = (name: string, column: number) =>

@@ -1,9 +1,15 @@
-/** Joins the held values of a series with its readings (docs/spec/machines.md). A reading always wins against a held value. */
+/**
+ * Some machines report a sensor only when its value changes. A *held value* records the time range during which such a value stayed valid.
+ * This module merges a sensor's held values with its individual readings (docs/spec/machines.md). If the two disagree, the reading wins.
+ */
 
 import { floorDivide, lesser } from '../table/integers.ts';
 import { type Held, isSameValue, type ReadingValue, type SeriesReadings } from './readings.ts';
 
-/** Puts `held` into a list that is ascending and has no overlaps. It replaces what the list has for that time. */
+/**
+ * Inserts `held` into a list that is sorted by time and has no overlaps, replacing the list's content for that time range.
+ * With `isWithdrawn`, the range is only cleared.
+ */
 export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
   let first = 0;
   let high = list.length;
@@ -24,7 +30,10 @@ export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
   list.splice(first, end - first, ...pieces);
 }
 
-/** Joins neighbours with one value. Leaves out the time from a reading with another value until a reading that agrees again. */
+/**
+ * Yields the ranges of held values that no reading contradicts. Adjacent ranges with the same value are merged.
+ * A reading with a different value interrupts the range until a later reading agrees again.
+ */
 export function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
   let reading = 0;
   for (let place = 0; place < held.length; ) {
@@ -50,7 +59,10 @@ export interface Samples extends Pick<SeriesReadings, 'timesNs' | 'values'> {
   readonly weights?: readonly bigint[];
 }
 
-/** Adds a sample wherever a value begins to hold without a reading, and at the start of each interval that it reaches. */
+/**
+ * Merges a series' readings and held values into one list.
+ * A held value gives a sample at its start, and at the start of each further interval that it covers.
+ */
 export function samplesOf(series: SeriesReadings, intervals: { readonly originNs: bigint; readonly stepNs: bigint } | null): Samples {
   if (series.held === undefined) return series;
   const times: bigint[] = [];
@@ -73,7 +85,7 @@ export function samplesOf(series: SeriesReadings, intervals: { readonly originNs
         endNs = lesser(toNs, originNs + (floorDivide(atNs - originNs, stepNs) + 1n) * stepNs);
       }
       takeReadings(atNs);
-      // A reading at this very time has the same value.
+      // Skip a reading at exactly this time, because it has the same value as the new sample.
       if (series.timesNs[reading] === atNs) reading++;
       push(atNs, value, endNs - atNs);
     }

@@ -1,15 +1,18 @@
-/** What the decoders of a machine's messages give their readings to (docs/spec/machines.md). */
+/**
+ * Types for the decoders that turn a machine's messages, such as those of MQTT or OPC UA, into readings (docs/spec/machines.md).
+ * A decoder takes a `Message`, applies the owner's `Rule` for it, and passes the readings to a `ChangeSink`.
+ */
 
 import type { listChoices } from '../../base/list-choices.ts';
 import type { ReadingSink, ReadingValue, SeriesName } from './readings.ts';
 
-/** Also takes the values of a source that reports only changes. */
+/** Receives decoded readings. Unlike a plain `ReadingSink`, it also supports machines that report a value only when it changes. */
 export interface ChangeSink extends ReadingSink {
-  /** Like `add`, but the value holds until the series' next change, or until it is lost. */
+  /** Like `add`, but the value stays valid until the series' next change, or until `lose` is called. */
   change(series: SeriesName, ms: number, ns: number, value: ReadingValue): void;
   /**
-   * The series has no value from now on: its quality is bad, its device has died, or a message was missed.
-   * If that may have happened earlier, `sinceMs` is the last time at which the value was certain. What held after it is withdrawn.
+   * Reports that the series has no value from now on, because its quality is bad, its device is offline, or a message was missed.
+   * If that may have happened earlier, `sinceMs` is the last time at which the value was certain, and the value is withdrawn from then on.
    */
   lose(series: SeriesName, sinceMs?: number): void;
 }
@@ -18,17 +21,17 @@ export interface ChangeSink extends ReadingSink {
 export interface Rule {
   /** A topic filter, a listener's measurement, or the id or series of an OPC UA variable. */
   readonly match: string;
-  /** A field, or `arrival`. With OPC UA, it is `source`, `server` or `arrival`. */
+  /** Where a reading's time comes from: a field, or `arrival`. With OPC UA, it is `source`, `server` or `arrival`. */
   readonly time?: string | undefined;
   /** The fields that tell sensors apart. An empty list means that none does. */
   readonly sensor?: readonly string[] | undefined;
-  /** A field, or `none`. */
+  /** The field that holds the quality code, or `none` to ignore quality. */
   readonly quality?: string | undefined;
   /** The codes of good quality. All others are bad. */
   readonly good?: readonly string[] | undefined;
-  /** What a long list holds. */
+  /** How to read a long JSON array: for example as samples of one sensor, or as one series per position. */
   readonly lists?: (typeof listChoices)[number] | undefined;
-  /** The samples in a second, as a number or a field. */
+  /** The number of samples per second, given as a number or as the field that holds it. */
   readonly sampleRate?: string | undefined;
 }
 

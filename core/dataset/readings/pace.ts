@@ -1,8 +1,11 @@
-/** Measures how often new readings of a series arrive (docs/spec/health.md). All times follow this computer's clock. */
+/**
+ * Measures the *pace* of a series, which is how often its new readings usually arrive.
+ * The health checks use the pace to notice a sensor that has gone silent (docs/spec/health.md). All times follow this computer's clock.
+ */
 
 const MINUTE_MS = 60_000;
 const PAUSES_KEPT = 16;
-/** Arrivals that have lasted this long are more than one burst. */
+/** The first pause is measured only after this time, so that an initial burst of readings does not set the pace. */
 const BURST_MS = 5000;
 
 export interface Pace {
@@ -12,7 +15,10 @@ export interface Pace {
   readonly pausesMs: readonly number[];
 }
 
-/** A held value is written once a minute, but confirmed all the time. It therefore has no pause. */
+/**
+ * Returns the pace after another arrival. `isHeld` marks an unchanged value of a machine that reports only changes.
+ * Such a value is written once a minute but confirmed continuously, so its pause counts as 0.
+ */
 export function withArrival(pace: Pace | undefined, atMs: number, isHeld: boolean): Pace {
   if (pace === undefined) return { firstMs: atMs, lastMs: atMs, pausesMs: [] };
   const { firstMs, lastMs, pausesMs } = pace;
@@ -27,7 +33,10 @@ export function joinPaces(earlier: Pace | undefined, later: Pace): Pace {
   return { firstMs: earlier.firstMs, lastMs: later.lastMs, pausesMs };
 }
 
-/** Returns a long pause but not the longest, so an uneven pace counts and an outage does not. Null if no pause is known. */
+/**
+ * Returns the 90th percentile of the recent pauses, which allows for an uneven pace but ignores an outage.
+ * Returns null if no pause is known.
+ */
 export function usualPauseMs({ pausesMs }: Pace): number | null {
   return pausesMs.toSorted((left, right) => left - right)[Math.floor(0.9 * (pausesMs.length - 1))] ?? null;
 }

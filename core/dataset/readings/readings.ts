@@ -1,4 +1,8 @@
-/** The readings that a source brings into its journal, and the way to read them back (docs/spec/sources.md). */
+/**
+ * The types and interfaces for storing a machine's readings and reading them back (docs/spec/sources.md). A *source* is a connection to a
+ * machine or folder. It writes through a `ReadingSink` into its *journal*, a local log with one *series* for each sensor. If a machine
+ * reports only changes, the journal also has *held* values, which are valid for a range of time.
+ */
 
 import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../decimal.ts';
 
@@ -21,11 +25,11 @@ export interface SeriesSummary extends Series {
   readonly readings: number;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** The value at `lastMs`, which may be a held one. A long text is cut. */
+  /** The value at `lastMs`, which may be a held value. A long text is shortened. */
   readonly last: string;
 }
 
-/** A value that held from `fromNs` up to but without `toNs`, in nanoseconds since 1970. */
+/** A value that was valid from `fromNs` (inclusive) to `toNs` (exclusive), in nanoseconds since 1970. */
 export interface Held {
   readonly fromNs: bigint;
   readonly toNs: bigint;
@@ -48,12 +52,15 @@ export type Cursor = number;
 export interface MinuteArrivals {
   /** The start of the minute. */
   readonly minuteMs: number;
-  /** Held values do not count. */
+  /** The number of readings, without held values. */
   readonly count: number;
   readonly hasHeld?: boolean;
-  /** A reading that repeats a recent time of its series does not count. Without any other, this is 0. */
+  /**
+   * When the latest reading arrived. Readings that repeat a recent timestamp of their series are ignored.
+   * If there are no others, this is 0.
+   */
   readonly lastArrivalMs: number;
-  /** The journal holds all these readings as long as it keeps what lies at or after this position. */
+  /** All these readings lie at or after this position in the journal. */
   readonly firstCursor: Cursor;
 }
 
@@ -61,8 +68,8 @@ export interface JournalReader {
   /** All series, sorted by name. */
   series(): Promise<readonly SeriesSummary[]>;
   /**
-   * Tells what has arrived for these series since `sinceCursor`, in ascending minutes, and the cursor of the journal's end.
-   * Readings before `fromMs` are left out, which saves reading most of a large journal.
+   * Returns what has arrived for these series since `sinceCursor`, minute by minute in ascending order, and the cursor of the journal's
+   * end. Readings before `fromMs` are left out, which saves reading most of a large journal.
    */
   arrivals(
     series: readonly string[],
@@ -82,11 +89,11 @@ export interface SeriesName {
   readonly name: string;
   readonly unit: string | null;
   readonly origin: string;
-  /** The pick that brings this series, if that is not its name. */
+  /** The name under which the owner selects this series for recording, if that differs from `name`. */
   readonly pick?: string | undefined;
 }
 
-/** Why something that arrived is not in the journal, or is in doubt. */
+/** The reason why incoming data was set aside (not stored), or was stored with a warning. */
 export type SetAside =
   | 'unreadable'
   | 'wrong-token'
@@ -143,26 +150,35 @@ export interface ReadingSink {
   /** The time is `ms` whole milliseconds since 1970, and `ns` further nanoseconds. */
   add(series: SeriesName, ms: number, ns: number, value: ReadingValue): void;
   setAside(reason: SetAside, about?: About): void;
-  /** A reading is stored, but the owner should check it. */
+  /** Reports a reading that is stored, but that the owner should check. */
   doubt?(reason: SetAside, about: About): void;
-  /** The cause of a problem has gone. */
+  /** Reports that the cause of an earlier problem has gone. */
   resolve?(reason: SetAside, series: string): void;
   known?(name: string): (Series & SeriesName) | undefined;
-  /** Whether an earlier version began this series, and its owner has not split it. Its doubtful readings are stored, with a doubt. */
+  /**
+   * Whether an earlier version of Vouchsafe began this series, and its owner has not split it.
+   * Its doubtful readings are then stored with a warning.
+   */
   keeps?(name: string): boolean;
   /** Whether the owner has answered that the series mixes several sensors. */
   isSplit?(name: string): boolean;
-  /** The origin of a series that a feed sells. It outlasts the journal, which no backup holds. */
+  /**
+   * Returns the origin of a series that is being sold in a feed.
+   * The feed remembers it even if the journal, which is not backed up, is lost.
+   */
   soldOrigin?(name: string): string | undefined;
-  /** Whether a feed sells a position of this list, or a source of an earlier version stores one. */
+  /**
+   * Returns whether a position of this JSON array is already a series: one that a feed sells, or one that a source of an earlier version
+   * stores.
+   */
   positionsOf?(list: string): 'sold' | 'stored' | undefined;
 }
 
-/** Also takes the times for which values held. A journal's batch is one. */
+/** A sink that also accepts held values. A batch of journal writes implements it. */
 export interface HoldSink extends ReadingSink {
-  /** Returns false if the reading was set aside, or contradicts another. It must not hold then. */
+  /** Returns false if the reading was set aside, or contradicts another. Such a reading must not become a held value. */
   add(series: SeriesName, ms: number, ns: number, value: ReadingValue): boolean;
-  /** Replaces what held in this time. With `isWithdrawn`, nothing held in it. */
+  /** Replaces the held value for this time range. With `isWithdrawn`, the range gets no held value. */
   hold(series: SeriesName, held: Held, isWithdrawn: boolean): void;
 }
 
@@ -189,7 +205,7 @@ export function textOfReading(value: ReadingValue): string {
   return typeof value === 'string' ? value : formatDecimal(decimalOfReading(value));
 }
 
-/** Whether a file waits for the answer to this question. Its readings are not lost. */
+/** Returns whether a problem with this code delays a file's import until the owner answers. The file's readings are not lost. */
 export function holdsFileBack(code: string): boolean {
   return code === 'same-stretch' || code === 'unclear-column';
 }

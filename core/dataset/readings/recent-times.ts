@@ -1,8 +1,14 @@
-/** Remembers the latest times of one series in a fixed space, to notice a second value for one of them. */
+/**
+ * Detects a reading that arrives with the same timestamp as a recent reading of the same sensor. It is a duplicate if the value is equal,
+ * and a conflict otherwise. The recent readings are kept in two small ring buffers, so the memory for each sensor is fixed.
+ */
 
 import { type ReadingValue, textOfReading } from './readings.ts';
 
-/** Times that arrive out of order have their own ring, so a backlog does not push the newest times out. */
+/**
+ * Where the first ring ends in the array. It holds the 32 newest readings.
+ * Readings that arrive out of order go to a second ring, so that a backlog does not push out the newest.
+ */
 const NEWEST_END = 3 * 32;
 const OLDER_END = NEWEST_END + 3 * 8;
 
@@ -12,7 +18,7 @@ export class RecentTimes {
   #newest = 0;
   #older = NEWEST_END;
 
-  /** Compares a reading with the first one that had its time. */
+  /** Compares a reading with the first one that had the same time, and remembers it if its time is new. */
   note(ms: number, ns: number, digest: number): 'new' | 'duplicate' | 'conflict' {
     const entries = this.#entries;
     const newestMs = entries[this.#newest] as number;
@@ -33,7 +39,7 @@ export class RecentTimes {
   }
 }
 
-/** A double is its own digest. Other values get their FNV-1a hash. */
+/** Reduces a value to one number for comparison. A number is returned unchanged, and other values are hashed with FNV-1a. */
 export function digestOf(value: ReadingValue): number {
   if (typeof value === 'number') return value;
   const text = textOfReading(value);

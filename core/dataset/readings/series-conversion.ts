@@ -1,4 +1,8 @@
-/** Says how the readings of a series become values in its column's unit (docs/spec/feeds.md#units). */
+/**
+ * A sensor may report in a different unit than the table column into which its readings go, for example in °F for a column in °C.
+ * This module describes such a conversion (docs/spec/feeds.md#units).
+ * It also covers gauge pressures and temperature differences, which the table format cannot convert by itself.
+ */
 import { z } from 'zod';
 import { type UnitChange, unitChanges } from '../table/converted.ts';
 import { type UnitInSi, unitInSi } from '../table/units.ts';
@@ -24,12 +28,15 @@ export const FAHRENHEIT_DIFFERENCE = '[degR]';
 
 export const isGauge = (unit: string): boolean => gaugeUnits.has(unit);
 
-/** Returns the unit that the table format knows for this scale. It says nothing about gauge pressures and differences. */
+/** Maps a gauge pressure or Δ°F to the unit of the same size that the table format can convert. Other units are returned unchanged. */
 export function plainUnit(unit: string): string {
   return unit === FAHRENHEIT_DIFFERENCE ? '[degF]' : (gaugeUnits.get(unit) ?? unit);
 }
 
-/** Returns the changes for values with `decimals` places. The units must measure the same quantity. */
+/**
+ * Returns the possible conversions for values with `decimals` decimal places, one for each precision of the result.
+ * The units must measure the same quantity.
+ */
 export function conversionChanges(conversion: SeriesConversion, to: string, decimals: number): Record<'all' | 'preferred', UnitChange[]> {
   const scaleOf = (unit: string): UnitInSi => ({ ...unitInSi(plainUnit(unit)), ...(conversion.isDifference && { offset: [0n, 1n] }) });
   return unitChanges(scaleOf(conversion.from), scaleOf(to), decimals);

@@ -1,4 +1,7 @@
-/** Finds the sampling rate of a series from the times of its readings (docs/spec/feeds.md). */
+/**
+ * Estimates a sensor's sampling interval from the times of its readings (docs/spec/feeds.md).
+ * The estimate is the mean of the gaps that are close to the median gap, so outages do not distort it.
+ */
 
 const GAPS_MIN = 3;
 /** A regular gap differs from the median by at most this share. */
@@ -13,7 +16,8 @@ export function steadyInterval(timesMs: Float64Array): number | null {
   const median = gaps[(gaps.length - 1) >> 1] ?? 0;
   const regular = gaps.filter((gap) => Math.abs(gap - median) < JITTER * median);
   if (regular.length < Math.max(GAPS_MIN, gaps.length / 2)) return null;
-  // The gaps within bursts are regular too, but fill little of the time. The longest gap may be an outage.
+  // Reject readings that come in bursts, whose regular gaps cover little of the total time.
+  // The longest gap is ignored, because it may be an outage.
   if (sumOf(regular) < sumOf(gaps.subarray(0, -1)) / 4) return null;
   return Number((sumOf(regular) / regular.length).toPrecision(3));
 }

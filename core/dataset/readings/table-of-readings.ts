@@ -1,6 +1,7 @@
 /**
- * Makes a table from the readings of some series (docs/spec/feeds.md). The time comes first, then one column for each series.
- * All arithmetic is exact. A value is rounded only if the format cannot hold it, and its column then says so.
+ * Turns the readings that were collected from a machine into a table that can be sold (docs/spec/feeds.md). The table has a time column,
+ * and one column for each *series*, which is one sensor's readings. It has a row for each timestamp, or for each fixed interval. All
+ * arithmetic is exact. A value is rounded only if the table format cannot hold it, and its column is then marked as rounded.
  */
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
@@ -26,11 +27,11 @@ import {
 import { conversionChanges, type SeriesConversion } from './series-conversion.ts';
 
 export const TIME_TITLE = 'time';
-/** The whole table is in memory while it is made. */
+/** The maximum size of a table, which is built entirely in memory. */
 export const CELLS_MAX = 20_000_000;
 /** A mean keeps at most this many more decimal places than its readings. */
 const MEAN_PLACES = 3;
-/** Finer digits are beyond every column. */
+/** Decimal places beyond this number are dropped, because no column can store them. */
 const PLACES_MAX = 40;
 const NS_DECIMALS = 9;
 
@@ -39,7 +40,7 @@ export interface SeriesColumn {
   readonly title: string;
   readonly unit: string;
   readonly kind: SeriesKind;
-  /** The value of an interval. The default is that of the {@link RowRule}. */
+  /** How to combine the readings of an interval: mean, minimum, maximum or last. The default is that of the {@link RowRule}. */
   readonly take?: Take | undefined;
   /** Set if the series has another unit than the column. */
   readonly converted?: SeriesConversion | undefined;
@@ -55,19 +56,19 @@ export interface RowRule {
   readonly fromMs: number;
   readonly every: { readonly ms: number; readonly take: Take } | null;
   readonly zone: string | null;
-  /** A reading that its column cannot hold counts as missing, and its row stays. Otherwise no table is made. */
+  /** If true, a reading that does not fit its column counts as missing, and its row is kept. Otherwise such a reading causes an error. */
   readonly skipsUnfit?: boolean | undefined;
 }
 
-/** The readings of one series, in groups that each become one cell. A group ends before the reading at its place in `ends`. */
+/** The readings of one series, in groups that each become one cell. `ends` has the index after each group's last reading. */
 interface Grouped {
   readonly timesNs: BigInt64Array;
   readonly ends: readonly number[];
 }
 
 /**
- * Returns null if there is no reading and no held value. `readings` has one entry for each of `wanted`.
- * A series without readings becomes an empty text column. Each column has the unit of its series until {@link convertedTable}.
+ * Builds the table, or returns null if no series has a value. `readings` has one entry for each of `wanted`.
+ * A series without readings becomes an empty text column. Units are not converted; call {@link convertedTable} for that.
  * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
 export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
@@ -156,13 +157,13 @@ function allSamples(readings: readonly SeriesReadings[], { every, fromMs }: RowR
   if (every === null) return readings.map((series) => samplesOf(series, null));
   const originNs = BigInt(fromMs) * NS_PER_MS;
   const stepNs = BigInt(every.ms) * NS_PER_MS;
-  // One held value can fill any number of rows, so they are counted before they are made.
+  // A held value, which is valid for a whole time range, can fill any number of rows. So check their number before creating them.
   for (const { held = [] } of readings)
     requireRoom(Number(held.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0n) / stepNs), readings.length);
   return readings.map((series) => samplesOf(series, { originNs, stepNs }));
 }
 
-/** Returns `samples` itself if the column can hold them all. */
+/** Removes the samples that a number column cannot hold. Returns the same object if all samples fit. */
 function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
   const { timesNs, values, weights } = samples;
   const sizes = Float64Array.from(values, (value) => (typeof value === 'string' ? Infinity : Math.abs(numberOfReading(value))));
@@ -217,7 +218,10 @@ function rowsOf(timesNs: BigInt64Array, all: BigInt64Array): number[] {
   });
 }
 
-/** Times that are too fine for their longest gap are rounded down, so that they stay in their period. */
+/**
+ * Builds the time column. If the longest gap does not fit the format at full precision, the times are rounded.
+ * They are rounded down, so that none moves past the end of the table's period.
+ */
 function timeColumn(timesNs: BigInt64Array, zone: string | null): { column: Column; cells: BigInt64Array } {
   const gap = timesNs.reduce((most, time, row) => greater(most, time - (timesNs[row - 1] ?? time)), 0n);
   let decimals = 0;
@@ -278,7 +282,8 @@ function fitted(column: SeriesColumn, finest: Stored, at: (decimals: number) => 
     const least = integers.reduce((a, b) => lesser(a, b));
     const greatest = integers.reduce((a, b) => greater(a, b));
     const fitting = fittingDecimals({ digits: least, exponent: -decimals }, { digits: greatest, exponent: -decimals }, decimals);
-    // The unit is part of the promise, so it must not change to a form that proofs do not convert.
+    // The values must fit in the unit that was promised to the buyer.
+    // For values that are too large, `recordedUnit` returns a form of the unit that proofs do not convert.
     if (fitting === decimals && recordedUnit({ unit: column.unit, decimals }, least, greatest) === column.unit) return stored;
     if (fitting === null || decimals === decimalsOf.number[0]) return tooLarge(column);
     stored = at(Math.min(fitting, decimals - 1));

@@ -1,16 +1,18 @@
 /**
- * Holds the values of a source that reports only changes (docs/spec/machines.md). It writes down for which time each value held.
- * Invariant: a value holds only up to its next change or the last proof that the connection is alive. So a kill leaves a gap.
+ * Some machines report a sensor only when its value changes. This module remembers each sensor's current value, and records the time range
+ * in which that value *held*, meaning that it stayed valid (docs/spec/machines.md). Invariant: a range extends only to the next change, or
+ * to the last *heartbeat*, a confirmation that the connection is alive. So if the process is killed, the data has a gap rather than
+ * invented values.
  */
 
 import { floorDivide, greater, lesser } from '../table/integers.ts';
 import type { ChangeSink } from './machine-readings.ts';
 import { type HoldSink, isSameValue, NS_PER_MS, type ReadingValue, type SeriesName } from './readings.ts';
 
-/** Nothing holds between two proofs that lie further apart. The computer has slept, or its clock has jumped. */
+/** No value holds between two heartbeats that are further apart than this, because the computer has slept or its clock has jumped. */
 export const PROOF_GAP_MS_MAX = 90_000;
 const MINUTE_NS = 60_000n * NS_PER_MS;
-/** A change that lies further after the written time shows that the machine's clock has jumped. */
+/** If a change comes more than this long after the end of the recorded range, the machine's clock has jumped. */
 const STEP_NS_MAX = 10n * MINUTE_NS;
 
 interface Hold {
@@ -19,7 +21,7 @@ interface Hold {
   readonly changedNs: bigint;
   /** How far the machine's clock is at least behind this computer's. The hold follows the machine's clock. */
   readonly lagNs: bigint;
-  /** The time that is written so far. It is null for a value that was older than its arrival, until the next proof. */
+  /** The time range that is recorded so far. For a value that was already old when it arrived, this is null until the next heartbeat. */
   written: { readonly fromNs: bigint; toNs: bigint } | null;
 }
 
@@ -27,11 +29,11 @@ const nsOf = (ms: number, ns = 0) => BigInt(Math.floor(ms)) * NS_PER_MS + BigInt
 
 export class ValueHolder {
   readonly #holds = new Map<string, Hold>();
-  /** The series that have lost their value since the last proof. */
+  /** The series that have lost their value since the last heartbeat. */
   readonly #lost = new Set<string>();
   #provedNs: bigint | null = null;
 
-  /** All readings of the source must pass through here, also those from its history. */
+  /** Wraps a sink so that it can accept changes. All readings of the source must pass through the wrapper, including historical ones. */
   into(sink: HoldSink): ChangeSink {
     return {
       setAside: (reason, about) => sink.setAside(reason, about),
@@ -58,7 +60,10 @@ export class ValueHolder {
     };
   }
 
-  /** The connection was alive at `ms` by this computer's clock, and all changes before were delivered. Writes once a minute. */
+  /**
+   * Records a heartbeat: the connection was alive at `ms` by this computer's clock, and all earlier changes were delivered.
+   * Extends the recorded ranges once a minute.
+   */
   aliveAt(sink: HoldSink, ms: number): void {
     const nowNs = nsOf(ms);
     const beforeNs = this.#provedNs;
@@ -77,7 +82,10 @@ export class ValueHolder {
     this.#lost.clear();
   }
 
-  /** The connection is lost, or a batch was not stored. With `sink`, the time from the last whole minute to the last proof is kept. */
+  /**
+   * Ends all held values, because the connection is lost or a batch was not stored.
+   * If `sink` is given, the ranges are first extended to the last heartbeat.
+   */
   loseAll(sink?: HoldSink): void {
     if (sink !== undefined) for (const hold of this.#holds.values()) this.#end(sink, hold);
     this.#holds.clear();
@@ -94,11 +102,12 @@ export class ValueHolder {
     const provedNs = this.#provedNs;
     const written = { fromNs: changedNs, toNs: changedNs };
     if (before === undefined) {
-      // A first value can be old. Nobody watched it before it arrived.
+      // A sensor's first value may be old, and nothing shows that it held before it arrived.
+      // Such a value holds only from the next heartbeat.
       const isFresh = provedNs !== null && changedNs >= provedNs && !this.#lost.has(series.name);
       this.#holds.set(series.name, { series, value, changedNs, lagNs: 0n, written: isFresh ? written : null });
     } else if (changedNs < before.changedNs) {
-      // It is unknown which of the two values is the current one.
+      // The change arrived out of order, so it is unknown which of the two values is current.
       this.#lose(sink, before, changedNs);
     } else if (changedNs > before.changedNs || !isSameValue(value, before.value)) {
       if (before.written !== null && changedNs - before.written.toNs <= STEP_NS_MAX) extend(sink, before, changedNs);
@@ -113,7 +122,7 @@ export class ValueHolder {
     this.#lost.add(hold.series.name);
   }
 
-  /** Writes the time up to the last proof, but nothing after `atNs`. Withdraws what is already written after `atNs`. */
+  /** Extends the recorded range to the last heartbeat, but not beyond `atNs`. Withdraws any part that is already recorded after `atNs`. */
   #end(sink: HoldSink, hold: Hold, atNs?: bigint): void {
     const { series, value, written, lagNs } = hold;
     if (written === null) return;

@@ -1,4 +1,8 @@
-/** Converts a column's integers to SI values for proofs (docs/spec/proofs.md, "Units"). */
+/**
+ * A table stores each number as an integer, with a unit and a number of decimal places per column.
+ * A buyer's conditions may use a different unit, so proofs compare both sides in SI units.
+ * This module computes the exact conversion from a column's integers to SI (docs/spec/proofs.md, "Units").
+ */
 import { Encoder } from '../../base/codec.ts';
 import { fieldHash } from '../field.ts';
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';

@@ -34,7 +34,10 @@ export async function unitChange(column: Column, unit: string, cells: AsyncItera
   return preferred.find(fits) ?? null;
 }
 
-/** Returns one change for each possible number of decimal places. `preferred` has an exact one first, and then a fine enough one. */
+/**
+ * Returns one conversion for each possible number of decimal places in the result.
+ * `preferred` lists the best candidates: first an exact conversion, and then one whose rounding is fine enough.
+ */
 export function unitChanges(from: UnitInSi, to: UnitInSi, ownDecimals: number): Record<'all' | 'preferred', UnitChange[]> {
   const perUnit: Fraction = [to.factor[1], to.factor[0]];
   const factor = product(from.factor, perUnit);

@@ -1,10 +1,13 @@
-/** What an owner chooses for a part of a table. Columns are given by their positions in that table. */
+/**
+ * The options with which an owner makes a *part*: a new dataset that is cut from an existing table. The owner can choose columns and a time
+ * range, thin the rows to one per interval, and round or rename columns. Columns are identified by their positions in the original table.
+ */
 import { z } from 'zod';
 import { COLUMNS_MAX } from './constants.ts';
 import { DAY_MS } from './intervals.ts';
 import { decimalsOf } from './table.ts';
 
-/** Which value of an interval a thinned table keeps. */
+/** The ways to combine the values of an interval into one. */
 export const takes = ['mean', 'min', 'max', 'last'] as const;
 export type Take = (typeof takes)[number];
 
@@ -14,7 +17,7 @@ const moment = z.int().min(-DATE_MS_MAX).max(DATE_MS_MAX).optional();
 const perColumn = <Item extends z.ZodType>(item: Item) => z.array(item).max(COLUMNS_MAX).readonly().optional();
 
 export const cutChoice = z.strictObject({
-  /** The default is all columns that have a value. The time column always comes along. */
+  /** The columns to keep. The default is all columns that have a value. The time column is always kept. */
   columns: perColumn(column),
   /** `fromMs` is included, and `toMs` is not. */
   fromMs: moment,

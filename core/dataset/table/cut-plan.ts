@@ -1,4 +1,8 @@
-/** Checks the choice for a part against its table, and finds the rows and columns of the part. It reads only a few blocks. */
+/**
+ * Plans a *part*: a new dataset with chosen columns and a time range of an existing table. A part can also be *thinned* to one row per
+ * interval. This module validates the owner's choice, and finds the rows and columns to use while reading only a few blocks of rows. cut.ts
+ * then computes the cells.
+ */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
@@ -24,7 +28,10 @@ export interface Period {
   readonly lastMs: number;
 }
 
-/** Two choices give the same part exactly if they have the same `columns`, rows and `every`. */
+/**
+ * The rows and columns that go into a part.
+ * Two choices give the same part exactly if their plans have the same `columns`, rows and `every`.
+ */
 export interface CutPlan {
   /** The columns of the part, in the order of the table. `source` is the position there. Cutting may still set `rounded`. */
   readonly columns: readonly { readonly source: number; readonly column: Column }[];
@@ -36,7 +43,7 @@ export interface CutPlan {
   readonly every: NonNullable<CutChoice['every']> | null;
   /** The times of these rows. Null if the table has no times. */
   readonly period: Period | null;
-  /** What the part lacks although the choice did not exclude it. */
+  /** Messages about data that is left out although the owner did not exclude it. */
   readonly losses: readonly LocalizedText[];
 }
 
@@ -61,7 +68,7 @@ export async function planCut(table: BlockTable, choice: CutChoice): Promise<Cut
   return { columns, readings, ...(every === null ? rows : await withoutBlankEnds(table, readings, rows)), every, losses };
 }
 
-/** Marks the blank rows of a block with 1. Usually the first column settles that there are none. */
+/** Returns an array with 1 for each blank row of a block. It usually needs to read only the first column to see that there are none. */
 export async function blankRowsIn(table: BlockTable, readings: CutPlan['readings'], block: number): Promise<Uint8Array> {
   const blank = new Uint8Array(blockRows(table.rows, block)).fill(readings.length === 0 ? 0 : 1);
   for (const position of readings) {
@@ -73,7 +80,7 @@ export async function blankRowsIn(table: BlockTable, readings: CutPlan['readings
   return blank;
 }
 
-/** Counts the blank rows of a part whose times may show when a column that was left out had a value. */
+/** Counts a part's blank rows. Their times may reveal to a buyer when an excluded column had a value. */
 export async function countBlankRows(table: BlockTable, plan: CutPlan): Promise<number> {
   if (plan.every !== null || plan.period === null || plan.columns.length === table.columns.length) return 0;
   let count = 0;
@@ -82,7 +89,7 @@ export async function countBlankRows(table: BlockTable, plan: CutPlan): Promise<
   return count;
 }
 
-/** A thinned part has no row for blank rows, so its period begins and ends with a reading. */
+/** Trims the blank rows at both ends of the range. A thinned part skips blank rows, so its period must begin and end with a reading. */
 async function withoutBlankEnds(table: BlockTable, readings: CutPlan['readings'], rows: Rows): Promise<Rows> {
   const find = async (blocks: ReturnType<typeof blocksWithin>, search: 'indexOf' | 'lastIndexOf') => {
     for (const { block, begin, end } of blocks) {

@@ -1,6 +1,7 @@
 /**
- * Computes the cells of a part from the cells of its table, one block at a time. All arithmetic is exact.
- * A value is rounded once, to the nearest step, and a half goes to the even step, as in an import.
+ * Computes the cells of a *part*: a new dataset with chosen columns and a time range of an existing table. A part can also be rounded, or
+ * *thinned* to one row per interval. The code follows a plan from cut-plan.ts, and works on one block of rows at a time. All arithmetic is
+ * exact, and each value is rounded only once, half to even, as in an import.
  */
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
@@ -18,7 +19,7 @@ export type CutTable = Pick<Table, 'columns' | 'rows'>;
 
 /**
  * Yields the blocks of the part, each with the cells of all its columns, and then returns the part's description.
- * `onBlock` is told how many rows of the table have been read. It may throw to cancel.
+ * `onBlock` receives the number of rows read so far, and may throw to cancel.
  * @throws AppError `PART_INVALID` if the part would break a limit of the format
  */
 export async function* cutBlocks(
@@ -35,7 +36,7 @@ export async function* cutBlocks(
   const outputs = cutters.map(({ cutter }) => cutter.output);
   assert(outputs.length > 0, 'a part must have a column');
   const finished = function* () {
-    // A column that is still computing its last cell fills its block later than the others.
+    // Yield a block only when all columns have filled it. A column that is still computing its last cell finishes later than the others.
     while (outputs.every(({ full }) => full.length > 0)) yield outputs.map(({ full }) => full.shift() as Cells);
   };
   for (const { block, begin, end } of blocksWithin(plan)) {
@@ -87,7 +88,7 @@ export async function firstCells(table: BlockTable, plan: CutPlan, rows: number)
   }
 }
 
-/** Returns the part as a table that is not stored. Each reading of a column cuts that column again. */
+/** Returns the part as a virtual table. Nothing is stored, so a column is computed again each time it is read. */
 export async function cutView(table: BlockTable, plan: CutPlan): Promise<Table> {
   const column = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {
     for await (const [cells] of cutBlocks(table, { ...plan, columns: plan.columns.slice(position, position + 1) })) yield cells as Block;
@@ -115,7 +116,7 @@ function intervalFinder(
     const blank = await blankRowsIn(table, readings, block);
     const found: Intervals = { rows: [], startsMs: [] };
     for (let row = begin; row < end; row++) {
-      // A blank row begins no interval, and adds nothing to the interval before it.
+      // Skip a row in which no chosen column has a value. It neither begins an interval nor adds to one.
       if (blank[row] === 1) continue;
       const start = intervalStart(millisecondsOf(times[row] as bigint, decimals), everyMs, zone);
       if (start === last) continue;

@@ -1,5 +1,6 @@
 /**
- * Joins the purchases of one request into one table, purchase after purchase (docs/spec/import.md, "All purchases in one table").
+ * A buyer can purchase datasets from several owners for one request. This module exports them as one table, in which the purchases' rows
+ * follow each other and the requested columns are converted to the request's units (docs/spec/import.md, "All purchases in one table").
  * Only one purchase is open at a time, so neither memory nor open files grow with the data.
  */
 import { english, type Sentence, say } from '../../base/sentence.ts';
@@ -35,7 +36,7 @@ interface Joined {
   readonly head: Pick<Column, 'kind' | 'title' | 'unit'>;
   /** The times, a column of the request, an owner's column that could not be converted, or a column that nobody requested. */
   readonly role: 'time' | 'asked' | 'unconverted' | 'extra';
-  /** By the index of the purchase. */
+  /** The column that each purchase contributes, keyed by the index of the purchase. */
   readonly sources: Map<number, Source>;
   span: Span | null;
 }
@@ -45,7 +46,7 @@ const BLOCK_CELLS = 1 << 18;
 /** The most purchases that one note names. */
 const NAMED_MAX = 50;
 
-/** `purchases` must not be empty. */
+/** Plans the joined table with its columns, names and notes. `purchases` must not be empty. */
 export async function planJoined(purchases: readonly Purchase[], format: ExportFormat, signal?: AbortSignal): Promise<ExportPlan> {
   const all = await joinedColumns(purchases, signal);
   const joined = all.length > COLUMNS_MAX ? all.filter(({ role }) => role !== 'extra') : all;
@@ -54,7 +55,8 @@ export async function planJoined(purchases: readonly Purchase[], format: ExportF
     ownColumn('number', 'purchase', tableNotes(all, joined)),
     ...joined.map((each) => plannedOf(each, purchases)),
   ];
-  // The request's names come first, and an owner's titles last. Databases ignore the case of names.
+  // If names collide, the requested columns keep theirs, and the owners' titles are numbered.
+  // Case is ignored, because databases ignore it too.
   const isTimeAsked = purchases.some(({ asked, columns }) => asked.some(({ position }) => columns[position]?.kind === 'time'));
   const first = joined.flatMap(({ role }, index) => (role === 'asked' || (role === 'time' && isTimeAsked) ? index + 2 : []));
   const rows = purchases.reduce((sum, purchase) => sum + purchase.rows, 0);
@@ -62,7 +64,7 @@ export async function planJoined(purchases: readonly Purchase[], format: ExportF
   return completePlan({ planned, rows, blocks }, { format, forPeople: true, first, keyOf: (name) => name.toLowerCase() }, signal);
 }
 
-/** Reads each purchase, and finds a place for each of its columns. */
+/** Reads each purchase, and assigns each of its columns to a column of the joined table. */
 async function joinedColumns(purchases: readonly Purchase[], signal?: AbortSignal): Promise<Joined[]> {
   const [{ asked, columns }] = purchases as [Purchase];
   const heads = asked.map(({ position, title, unit }) => ({ kind: (columns[position] as Column).kind, title, unit }));
@@ -118,7 +120,10 @@ async function sourceOf(table: Table, position: number, asked?: AskedColumn): Pr
   return { ...planned, position, decimals: planned.column.decimals, magnitude };
 }
 
-/** Adds a source, unless its purchase has one there already, or some value would not fit at the finest step. */
+/**
+ * Adds a purchase's column to a joined column.
+ * Returns false if the purchase already has a column there, or if a value would not fit at the combined precision.
+ */
 function add(joined: Joined, index: number, source: Source): boolean {
   const spans = [source, joined.span ?? source];
   const decimals = Math.max(...spans.map((span) => span.decimals));
@@ -165,7 +170,7 @@ function plannedOf({ head, role, sources, span }: Joined, purchases: readonly Pu
   return { recorded: column, column, change: null, notes: [...general, ...byPurchase(notes)] };
 }
 
-/** Takes the notes of each purchase, and says each note once, with the numbers of its purchases. */
+/** Merges the notes of all purchases, so that each note appears once, with the numbers of the purchases that it concerns. */
 function byPurchase(notes: readonly (readonly Sentence[])[]): Sentence[] {
   const numbered = notes.flatMap((some, index) => some.map((note) => ({ note, number: index + 1 })));
   return [...Map.groupBy(numbered, ({ note }) => english(note)).values()].flatMap((group) => {

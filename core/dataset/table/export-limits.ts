@@ -1,4 +1,7 @@
-/** Finds the cells that an export format cannot hold in its usual way, and says so in words. */
+/**
+ * Before a table is exported to CSV, Excel or Parquet, this module finds the cells that the format cannot store in its usual way, such as
+ * numbers with more than 15 digits. It returns notes for the user, and tells the writer which columns need a different type.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Zone } from '../import/time/zones.ts';
 import { startsLikeFormula } from './csv.ts';
@@ -67,7 +70,10 @@ function hasManyDigits(integer: bigint): boolean {
   return digits >= DIGITS_END;
 }
 
-/** The values decide, because a feed's column counts microseconds also for whole minutes. */
+/**
+ * Finds times that are too precise for Excel.
+ * It checks the values themselves, because a column may be stored in microseconds although all its times are whole minutes.
+ */
 function fineTimeLimits(decimals: number, name: string, format: ExportFormat): Limit[] {
   if (format !== 'xlsx' || decimals <= EXCEL_TIME_DECIMALS) return [];
   const millisecond = powerOfTen(decimals - EXCEL_TIME_DECIMALS);

@@ -1,4 +1,7 @@
-/** Prepares a table for an export: names its columns, converts the requested ones, and notes every change and loss. */
+/**
+ * Prepares a table for export to a file. The columns that a buyer requested get the request's titles and units, and all columns get unique
+ * names. Every change and loss is recorded in a note for the user.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { zoneNote } from '../import/time/doubtful-zone.ts';

@@ -1,4 +1,7 @@
-/** A table's extent: its row count and date range. Both appear in offers and in the catalogue, but no proof checks them. */
+/**
+ * Computes a table's *extent*: its number of rows, and its first and last day.
+ * Buyers see the extent in offers and in the catalogue, but no proof checks it.
+ */
 import { z } from 'zod';
 import { ROWS_MAX } from './constants.ts';
 import { floorDivide, powerOfTen } from './integers.ts';

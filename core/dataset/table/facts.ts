@@ -1,4 +1,7 @@
-/** Computes the facts of a column: the 16 integers that the conditions of a request can test (docs/spec/proofs.md, "Facts"). */
+/**
+ * Computes the *facts* of a column: 16 integers, such as its minimum, its mean and its number of empty cells.
+ * The conditions in a buyer's request test these facts (docs/spec/proofs.md, "Facts").
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8 } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';

@@ -38,7 +38,8 @@ function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
     const step = value - last;
     const code = 2 * Math.abs(step) + Number(step >= 0); // 0, -1, 1, -2, … become 1, 2, 3, 4, …
     last = value;
-    // A loop that stops at the last byte is slower, because the processor cannot predict its end for noisy readings.
+    // Always write four bytes.
+    // A loop that stops after the last non-zero byte is slower, because the processor cannot predict its end for noisy readings.
     planes[row] = code;
     planes[row + length] = code >>> 8;
     planes[row + 2 * length] = code >>> 16;

@@ -1,6 +1,7 @@
 /**
- * Divides time into intervals that count from midnight on the clock of a zone. All times are Unix milliseconds.
- * An interval in which the clocks change is longer or shorter. The repeated hour has its own intervals if they last at most an hour.
+ * Divides time into intervals of equal length, such as 15 minutes, that are aligned to local midnight in a time zone.
+ * All times are Unix milliseconds. An interval in which summer time begins or ends is shorter or longer.
+ * The hour that repeats gets its own intervals if they last at most an hour.
  */
 import type { Zone } from '../import/time/zones.ts';
 import { ZONE_SECONDS_MAX } from './exported.ts';

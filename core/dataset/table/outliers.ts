@@ -1,4 +1,8 @@
-/** Records where an import counted values as missing because they lie far from all others, or are codes such as -9999. */
+/**
+ * An import can treat *outliers* as missing: values that lie far from all others, or codes such as -9999.
+ * For each column, it records how many cells were emptied, and in which range of rows.
+ * This module defines that record, and narrows it to a *part* of the table, which has only some columns and rows.
+ */
 import { z } from 'zod';
 import { ROWS_MAX } from './constants.ts';
 import type { CutPlan } from './cut-plan.ts';
@@ -23,7 +27,8 @@ export function outliersInPart(
   return outliers.flatMap((found) => {
     const position = plan.columns.findIndex(({ source }) => source === found.position);
     if (position < 0) return [];
-    // Thinning renumbers the rows, and its first and last interval may reach beyond the rows of the plan.
+    // Thinning the part to one row per interval renumbers the rows, and its first and last interval may reach beyond the planned rows.
+    // So the outliers may be in any row.
     if (plan.every !== null) return { ...found, position, isExact: false, firstRow: 0, lastRow: ROWS_MAX };
     const first = found.firstRow - plan.firstRow;
     const last = found.lastRow - plan.firstRow;
@@ -36,8 +41,8 @@ export function outliersInPart(
 type Rows = Pick<CutPlan, 'firstRow' | 'endRow'>;
 
 /**
- * Counts the outliers in some rows of a table that is not thinned. Each outlier is an empty cell there, so those are an upper bound.
- * The count is exact if no other empty cell lies between the column's outliers.
+ * Counts the outliers in a range of rows of a table that is not thinned. Each outlier became an empty cell, so the number of empty cells is
+ * an upper bound. The count is exact if no other empty cell lies between the column's outliers.
  */
 export async function outliersInRows(
   outliers: readonly ColumnOutliers[],

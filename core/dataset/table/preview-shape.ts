@@ -1,4 +1,8 @@
-/** The fields and limits of a preview (docs/spec/previews.md). A preview comes from another party, so its reader trusts nothing. */
+/**
+ * Defines and parses a *preview*, which a buyer sees of a dataset before paying (docs/spec/previews.md).
+ * For its chart, the rows are divided into consecutive *runs*, each with a count, minimum, mean and maximum.
+ * It may also contain sample rows. A preview comes from another party, so every field is validated.
+ */
 
 import { z } from 'zod';
 import { tryParseJson } from '../../base/json.ts';
@@ -6,7 +10,9 @@ import { COLUMNS_MAX, KINDS, ROWS_MAX } from './constants.ts';
 import { type ColumnKind, decimalsOf } from './table.ts';
 
 export const PREVIEW_VERSION = 1;
-/** In the salt, a level is its index in this list plus one. */
+/**
+ * How much a preview shows: only the chart, or sample rows too. The preview's salt is derived from the level's index in this list plus one.
+ */
 export const previewLevels = ['chart', 'rows'] as const;
 export type PreviewLevel = (typeof previewLevels)[number];
 export const previewLevel = z.enum(previewLevels);
@@ -15,7 +21,10 @@ export const PREVIEW_BYTES_MAX = 256 * 1024;
 export const RUNS_MAX = 100;
 export const SAMPLE_MAX = 20;
 
-/** Why a sale fails step 4 of the judge's check. Stored purchases hold this text. */
+/**
+ * The reason given when a delivered table does not match its preview (step 4 of the check by the judge, who decides unconfirmed sales).
+ * Stored purchases contain this text.
+ */
 export const FALSE_PREVIEW = 'the table differs from the preview of the offer';
 
 const integerText = /^(0|-?[1-9]\d{0,19})$/;

@@ -1,6 +1,7 @@
 /**
  * Computes the preview of a table, which a buyer sees before paying (docs/spec/previews.md).
- * The owner, the buyer and the judge must compute the same bytes, or an honest owner loses the deposit.
+ * The preview has coarse statistics for each *run* of consecutive rows, and optionally some sample rows.
+ * The owner, the buyer and the judge, who decides unconfirmed sales, must compute the same bytes, or an honest owner loses the deposit.
  * Never change what this file computes. A different preview needs a new version.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -23,7 +24,7 @@ import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 export const RUN_VALUES_MIN = 20;
 /** The sample has at most one row for this many rows of the table. */
 const SAMPLE_SHARE = 20;
-/** The range of a column spans at most this many steps of its grid. */
+/** A run's statistics are rounded to a grid whose step is a power of ten. The range of a column spans at most this many steps. */
 const GRID_STEPS = 50n;
 const TEXT_BYTES_MAX = 100;
 

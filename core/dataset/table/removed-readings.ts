@@ -1,4 +1,8 @@
-/** Counts the readings that a stored table lacks, but a new import of its file has. Both tables have the same rows. */
+/**
+ * An earlier import may have removed readings because of a status beside them.
+ * To report these to the owner, this module compares the stored table with a new import of the same file, and counts the readings that only
+ * the new import has. Both tables must have the same rows.
+ */
 
 import { z } from 'zod';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -16,7 +20,10 @@ export interface ColumnPair {
   readonly fresh: number;
 }
 
-/** Returns null if nothing is missing, or if most other cells differ. The columns are not the same then. */
+/**
+ * Counts the readings that the stored column lacks.
+ * Returns null if nothing is missing, or if most other cells differ, because the two columns then do not hold the same data.
+ */
 export async function removedBetween(stored: Table, fresh: Table, pair: ColumnPair): Promise<RemovedReadings | null> {
   const column = fresh.columns[pair.fresh] as Column;
   const earlier = pair.stored === null ? column : (stored.columns[pair.stored] as Column);

@@ -1,4 +1,7 @@
-/** Says what rounding did to a column. The text follows from the column's description, so it reveals no reading. */
+/**
+ * Builds the messages that tell a user how a column was rounded during import.
+ * The messages use only the column's metadata, so they reveal no reading.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { decimalText } from './facts.ts';
@@ -7,7 +10,7 @@ import type { Column } from './table.ts';
 /** A step with more decimal places than this is hard to read, so texts count the places instead. */
 export const STEP_DECIMALS_MAX = 4;
 
-/** Completes "rounded to" for numbers. */
+/** Returns the text that follows "rounded to", such as "the nearest 0.01" or "6 decimal places". */
 export function precisionOf(decimals: number): Sentence {
   return decimals > STEP_DECIMALS_MAX ? say`${decimals} decimal places` : say`the nearest ${{ decimal: decimalText(1n, decimals) }}`;
 }
@@ -18,7 +21,7 @@ export function timeStepOf(decimals: number): Sentence {
   return say`${{ decimal: decimalText(1n, decimals - places) }} ${unit}`;
 }
 
-/** Returns null if the import rounded nothing. */
+/** Returns a note that explains how a column was rounded, or null if the import rounded nothing. */
 export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Column, 'zone'>): Sentence | null {
   if (!rounded) return null;
   if (kind === 'time' || unit === 's{since1970}')
@@ -31,7 +34,10 @@ export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Colu
   return say`The values in "${title}" were rounded to the nearest ${step}. For example, a value of ${example} would have become 0.`;
 }
 
-/** Whether rounding is too fine for a warning: it keeps six decimal places, and four digits of each of the `values` that matter. */
+/**
+ * Returns whether a rounding is too small to need a warning.
+ * It must keep at least six decimal places, and four significant digits of each of `values`.
+ */
 export function isFineRounding(decimals: number, values: readonly number[] = []): boolean {
   return decimals >= 6 && values.every((value) => value === 0 || Math.abs(value) >= 10 ** (3 - decimals));
 }

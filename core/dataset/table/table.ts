@@ -1,6 +1,7 @@
 /**
- * The table of a dataset (docs/spec/proofs.md, "The table"). Code that reads a table must check the format's limits.
- * Columns are read in blocks, which limits memory use.
+ * Defines the table that holds a dataset's readings, and checks its column metadata (docs/spec/proofs.md, "The table").
+ * Numbers and times are stored as fixed-point integers. Columns are read in blocks of rows, which limits memory use.
+ * Code that reads a table must check the format's limits.
  */
 import { utf8 } from '../../base/bytes.ts';
 import type { KINDS } from './constants.ts';

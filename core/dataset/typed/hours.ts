@@ -1,4 +1,7 @@
-/** Reads and writes typed working hours, such as `Mon-Fri 07:30-16:15`, and days off. */
+/**
+ * Parses and formats a machine's working hours and days off, as a user types them: for example, `Mon-Fri 07:30-16:15`.
+ * Day names may be English or German.
+ */
 import { DAYS_OFF_MAX, SHIFTS_MAX, type Shift, shiftSchema, type Weekday, type WorkingHours, weekdays } from '../working-hours.ts';
 import { readTime } from './times.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
@@ -7,7 +10,7 @@ const englishDays = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Sa
 const germanDays = ['Montag', 'Dienstag', 'Mittwoch', 'Donnerstag', 'Freitag', 'Samstag', 'Sonntag'];
 const TIMES = /^(\d{1,2})(?:[:.](\d\d))?-(\d{1,2})(?:[:.](\d\d))?$/;
 
-/** Times belong to the days before them, as in `Mon-Fri 06:00-12:00 13:00-17:00; Sat 06:00-12:00`. */
+/** Parses a list of shifts. Each time range applies to the days before it, as in `Mon-Fri 06:00-12:00 13:00-17:00; Sat 06:00-12:00`. */
 export function readShifts(typed: string): Typed<Shift[]> {
   const text = tidied(typed)
     .toLowerCase()

@@ -1,4 +1,7 @@
-/** Reads typed numbers and amounts of coins. `mark` is the decimal separator of the person's language, and a point on the command line. */
+/**
+ * Parses the numbers and amounts of coins that a user types. Ambiguous input such as `1,000` is refused, with a suggested spelling for each
+ * meaning. `mark` is the decimal separator of the user's language, and is a point on the command line.
+ */
 import { parseCoins } from '../../base/coins.ts';
 import { type DecimalMark, formatDecimal, parseDecimal } from '../decimal.ts';
 import { refusal, type Typed, tidied } from './typed.ts';

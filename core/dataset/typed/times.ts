@@ -1,4 +1,7 @@
-/** Reads typed dates and times. */
+/**
+ * Parses the dates and times that a user types in the app or on the command line.
+ * The parser never guesses: ambiguous input such as `03/04/2026` is refused, with a suggested spelling for each meaning.
+ */
 import type { ImportOptions } from '../import/options.ts';
 import { isoTime, TimeScanner } from '../import/time/times.ts';
 import { offsetText, Zone } from '../import/time/zones.ts';
@@ -26,7 +29,7 @@ const withClock = /^(.*?\d),?[T ](\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?: ?
  * A date alone means the first or the last millisecond of that day, as `edge` says. `zone` applies if the text names no zone.
  */
 export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Zone = UTC): Typed<TypedTime> {
-  // The program `date` prints the year last.
+  // Move the year before the time in the output of the Unix command `date`, which prints the year last.
   const text = tidied(typed).replace(/^(\D+\d{1,2}) (\d\d:.*) (\d{4})$/, '$1 $3 $2');
   if (text === '') return refusal('empty');
   const [, date = text, hour, minute = '', second = '00', fraction = '', half, zoneText = ''] = withClock.exec(text) ?? [];

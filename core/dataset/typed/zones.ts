@@ -1,8 +1,14 @@
-/** Reads typed time zones. */
+/**
+ * Parses a time zone that a user types in the app or on the command line.
+ * Abbreviations with several meanings, such as `BST`, are refused, with a suggestion for each meaning.
+ */
 import { offsetText, Zone } from '../import/time/zones.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
 
-/** Names of three letters with one meaning. The system knows more, but it takes BST for Dhaka, AST for Alaska and ART for Cairo. */
+/**
+ * The three-letter names that are accepted, because they have only one meaning.
+ * The runtime knows more, but it takes BST for Dhaka, AST for Alaska and ART for Cairo.
+ */
 const sure = /^(?:UTC|UCT|GMT|JST|HST|EAT|CAT|AET|PRC|ROC|ROK)$/i;
 
 /** What people mean by an abbreviation. It may stand for a region with its summer time, or for one offset all year. */
@@ -41,7 +47,7 @@ export function readZone(typed: string): Typed<Zone> {
   const zone = Zone.named(text);
   if (zone === null) return refusal('invalid', zonesOfCity(text));
   if (zone.isFixed) return { ok: true, value: Zone.named(/^[+-]/.test(text) ? offsetText(zone.offsetAt(0)) : 'UTC') as Zone };
-  // The system also accepts offsets that no place has, and a placeholder.
+  // Refuse two things that the runtime would accept: offsets that no real zone has, and the placeholder zone `Factory`.
   if (/^[+-]|^factory$/i.test(text)) return refusal('invalid');
   // Etc/GMT+1 is one hour behind UTC, although GMT+1 is one hour ahead.
   if (/^Etc\/GMT[+-][1-9]/i.test(text)) {

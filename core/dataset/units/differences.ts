@@ -1,4 +1,7 @@
-/** Recognises titles of temperature differences. A difference of 7.5 °C is 7.5 K, but a temperature of 7.5 °C is 280.65 K. */
+/**
+ * Guesses from a column's title whether the column holds temperature differences rather than temperatures.
+ * This matters for unit conversion: a difference of 7.5 °C is 7.5 K, but a temperature of 7.5 °C is 280.65 K.
+ */
 
 const word = (pattern: string) => new RegExp(`(?<!\\p{L})(?:${pattern})(?!\\p{L})`, 'iu');
 

@@ -1,4 +1,7 @@
-/** Spells recorded units as people write them. */
+/**
+ * Formats units for display. Datasets store units as codes of the standard UCUM, such as `Cel` or `m3/h`, and this module turns them into
+ * the usual spellings, such as `°C` or `m³/h`.
+ */
 
 /** Each code that people write differently, as a whole unit or as a part of one. Longer codes come before the codes that they contain. */
 const spellings: readonly (readonly [code: string, spelling: string])[] = [
@@ -31,7 +34,7 @@ const CODE_LENGTH_MAX = 40;
 /** Returns the common spelling of a recorded unit, such as `m³/h` for `m3/h`. */
 export function unitForPeople(code: string): string {
   if (code === 's{since1970}') return 's since 1970';
-  // Braces only tell proofs not to convert the unit.
+  // Remove surrounding braces. They only mark a unit that proofs must not convert.
   const unit = /^\{(.*)\}$/su.exec(code)?.[1] ?? code;
   if (unit.length > CODE_LENGTH_MAX || !codeShape.test(unit)) return unit;
   return spellings

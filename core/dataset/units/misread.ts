@@ -1,6 +1,7 @@
 /**
- * Finds recorded units that disagree with the imported file, and time zones with several meanings.
- * Older versions guessed both, and took a request's unit without asking.
+ * Checks a stored dataset for units that disagree with its original file, and for time zone names with several meanings, so that the owner
+ * can be warned.
+ * Such datasets come from older versions of Vouchsafe, which guessed units and zones, and used a request's unit without asking.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { zoneNote } from '../import/time/doubtful-zone.ts';

@@ -1,8 +1,15 @@
-/** Tells a unit from a letter or a divisor that is spelled like one, by the name of what is measured. */
+/**
+ * Helps the importer decide whether part of a column title is a unit.
+ * In `Current/A` the letter means amperes, but in `Pump/A` it is a label, and `Parts/min` is not measured in minutes.
+ * A doubtful unit is accepted only if the title also names the quantity that the unit measures.
+ */
 import { unitInSi } from '../table/units.ts';
 import { isUnit, readUnit } from './spelling.ts';
 
-/** Matches a symbol with its subscript, such as `I`, `U1`, `Ecell` or `P_out`, or one of the words. */
+/**
+ * Returns a test for the names of one quantity.
+ * It matches a symbol with an optional subscript, such as `I`, `U1`, `Ecell` or `P_out`, or a name that contains `namePattern`.
+ */
 function quantity(symbols: string, words: string): (name: string) => boolean {
   const subscript = '[ _]\\w+|[\\dA-Z]{1,3}|[a-z]|rms|[ad]c|bat+|cell|[wc]e|in|out|load|m(?:ax|in)|avg|eff|tot|amb|set|oc|sc';
   const symbol = new RegExp(`^[<|Δd]?[${symbols}](?:${subscript})?[>|]?$`);
@@ -10,7 +17,7 @@ function quantity(symbols: string, words: string): (name: string) => boolean {
   return (name) => symbol.test(name) || word.test(name);
 }
 
-/** For a unit of each kind, the names that it fits. */
+/** Maps each SI unit to a test for the names of its quantity. */
 const quantities = new Map(
   Object.entries({
     V: quantity('UVE', 'volt|spann|potential|tension'),
@@ -41,7 +48,7 @@ export function fitsQuantity(name: string, unit: string): boolean {
   return kindsOf(unit, name).some((kind) => quantities.get(kind)?.(name));
 }
 
-/** Whether a text is just as often a phase, a grade, a state, an interval or a currency. */
+/** Returns whether a text that looks like a unit is just as often a label, such as a phase, a grade, a state, an interval or a currency. */
 export function mayBeLabel(unit: string): boolean {
   return /^([A-Z]{1,2}|EUR|USD|GBP|CHF|[€$£])$/.test(unit) || kindsOf(unit, '').includes('s');
 }

@@ -1,6 +1,7 @@
 /**
- * Reads a unit as people spell it (docs/spec/import.md, "Units").
- * Invariant: proofs convert a recorded unit only if its spelling has exactly one plausible meaning.
+ * Parses a unit as people spell it, such as `°C` or `kwh`, into the code that a dataset stores (docs/spec/import.md, "Units").
+ * Codes follow the standard UCUM. Proofs convert known codes to SI in order to compare readings with a buyer's conditions.
+ * Invariant: a spelling gets a convertible code only if it has exactly one plausible meaning.
  */
 import { unitInSi } from '../table/units.ts';
 import { differenceIn } from './differences.ts';
@@ -29,7 +30,10 @@ const unitsSeen = new Map<string, boolean>();
 const SEEN_MAX = 1000;
 const byLowerCase = Map.groupBy(symbols.keys(), (symbol) => symbol.toLowerCase());
 
-/** Reads a spelling such as `°C`, `m³/h` or `kwh`. The column's `title` settles some spellings, such as `g` under `Acceleration`. */
+/**
+ * Parses a spelling such as `°C`, `m³/h` or `kwh`.
+ * The column's `title` resolves some ambiguous spellings, such as `g` under `Acceleration`.
+ */
 export function readUnit(spelling: string, title = ''): UnitReading {
   const text = spelling.trim();
   const meanings = text.length > SPELLING_LENGTH_MAX ? [] : [...new Set(meaningsOf(text, title))];
@@ -41,7 +45,10 @@ export function unconverted(text: string): string {
   return isConverted(text) ? `{${text}}` : text;
 }
 
-/** Returns whether proofs convert a recorded unit. The format returns an unknown product unchanged, and simplifies a known one. */
+/**
+ * Returns whether proofs convert a recorded unit to SI.
+ * The test appends `.s/s`, because `unitInSi` simplifies a known product and returns an unknown one unchanged.
+ */
 export function isConverted(code: string): boolean {
   const product = `${code}.s/s`;
   return differenceOf.has(code) || unitInSi(product).si !== product;
@@ -67,7 +74,7 @@ export function isUnit(text: string): boolean {
     known =
       !/^([TGM]|[Ii]n|IN|MT|N[Aa]|na|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su.test(text.trim()) && readUnit(text).meanings.length > 0;
     if (unitsSeen.size >= SEEN_MAX) unitsSeen.clear();
-    // The copy does not keep the chunk of the file in memory from which `text` was cut.
+    // Copy the key, because `text` may be a slice that would keep a whole chunk of the file in memory.
     unitsSeen.set([...text].join(''), known);
   }
   return known;

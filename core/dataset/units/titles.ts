@@ -1,4 +1,7 @@
-/** Finds units in the titles of columns, in rows of units and in legends. */
+/**
+ * Finds a column's unit when a file is imported. The unit may be part of the column's title, as in `Energy (Wh)`, or stand in a separate
+ * header row, or in a legend that describes the column. This module only extracts the unit's text; spelling.ts interprets it.
+ */
 import { splitAtSlash } from './quantities.ts';
 import { isUnit, readUnit, sureSpelling } from './spelling.ts';
 
@@ -49,7 +52,7 @@ interface Found {
 /** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)`, `P/kW` or `power_kw`. */
 export function unitInName(name: string): string | null {
   const found = find(name);
-  // With its factor, the unit is unknown and therefore not converted.
+  // Append a factor such as `x1000` to the unit. The result is an unknown unit, which is never converted.
   return found && [found.unit, factor.exec(found.rest)?.[0].trim() ?? []].flat().join(' ');
 }
 

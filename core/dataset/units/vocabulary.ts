@@ -184,7 +184,7 @@ export function nameOfCode(code: string): string | undefined {
   return Object.hasOwn(named, code) ? spaced(words(named[code] as string)[0] as string) : undefined;
 }
 
-/** The meanings of a spelling that is not settled by its letters alone. */
+/** The possible meanings of an ambiguous spelling. */
 export interface Doubt {
   /** The meanings if no hint applies. */
   readonly usual: readonly string[];
@@ -204,7 +204,10 @@ const gallons: Doubt = { usual: ['[gal_us]', '[gal_br]'], hints: [[acceleration,
 const tons: Doubt = { usual: ['t', '[ston_av]', '[lton_av]'] };
 const sure = (code: string): Doubt => ({ usual: [code] });
 
-/** Doubts about a whole unit. They come before all other rules. A key in lower case also stands for the other letter cases. */
+/**
+ * Ambiguous spellings of a whole unit. These entries take precedence over all other rules.
+ * A key in lower case also stands for the other letter cases.
+ */
 export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
   [
     'g',
@@ -349,7 +352,7 @@ export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>(
   ['Gbps', sure('Gbit/s')],
 ]);
 
-/** Doubts about one factor of a unit, such as the `gal` of `gal/h`. Letter case matters. */
+/** Ambiguous spellings of one factor of a unit, such as the `gal` of `gal/h`. Letter case matters. */
 export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
   ['ML', { usual: ['ML', 'mL'] }],
   ['Ml', { usual: ['ML', 'mL'] }],

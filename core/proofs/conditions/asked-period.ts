@@ -1,4 +1,7 @@
-/** Finds the period to which a requirement limits the rows. */
+/**
+ * Finds the time range that a buyer's conditions (the *requirement*) allow, so that the owner can offer only the rows within it.
+ * A *slot* holds the conditions for one column, and a *claim* is one bound on a statistic, such as the earliest time.
+ */
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { millisecondsOf } from '../../dataset/table/cut-plan.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
@@ -8,7 +11,10 @@ import type { Requirement } from './words.ts';
 
 export type AskedPeriod = Pick<CutChoice, 'fromMs' | 'latestMs'>;
 
-/** Only a lower bound on `earliest` and an upper bound on `latest` exclude rows. The opposite bounds ask for more rows. */
+/**
+ * Returns the time range in which all offered rows must lie. Only a lower bound on `earliest` and an upper bound on `latest` exclude rows.
+ * The opposite bounds ask for more rows, so they are ignored.
+ */
 export function askedPeriod({ slots }: Requirement): AskedPeriod {
   const claims = slots.flatMap((slot) => (slot.kind === 'time' ? slot.claims : []));
   const starts = claims.flatMap((claim) => (claim.fact === 'earliest' && 'atLeast' in claim ? timeOfBound(claim.atLeast) : []));

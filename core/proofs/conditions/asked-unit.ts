@@ -1,4 +1,7 @@
-/** Reads the unit of a requested column, for the app's form and the command line. */
+/**
+ * Interprets the unit that a buyer enters for a requested column, in the app's form or on the command line.
+ * Finds the spelling to publish, and warns if the unit is ambiguous or may not match the owners' columns.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isConverted, isSameUnit, readUnit, sureSpelling } from '../../dataset/units/spelling.ts';
@@ -8,7 +11,7 @@ import type { RequirementSlot } from './words.ts';
 export interface AskedUnit {
   /** The unit to publish. */
   readonly unit: string;
-  /** Has a spelling for each meaning if the unit is ambiguous. The buyer must then choose before publishing. */
+  /** If the unit is ambiguous, one spelling for each possible meaning. The buyer must then choose one before publishing. */
   readonly choices: readonly string[];
   /** What the buyer should know about the unit before publishing. */
   readonly note: Sentence | null;
@@ -34,8 +37,10 @@ function noteOn(name: string, spelling: string, unit: string, inName: string | n
 }
 
 /**
- * Says why columns in the unit that a published request names do not fit it. Returns null if nothing is wrong.
- * Some programs publish a unit as it was typed. The unit is part of the request's hash, so it cannot be corrected.
+ * Detects a published request whose unit is missing or badly spelled, so that columns in the intended unit do not match it.
+ * Returns an explanation, or null if nothing is wrong.
+ * This happens because some programs publish a unit exactly as it was typed.
+ * The unit is part of the request's hash, so it cannot be corrected.
  */
 export function misreadUnit(slot: RequirementSlot): Sentence | null {
   if (slot.kind !== 'number') return null;

@@ -1,4 +1,7 @@
-/** Finds the columns that a requirement asks for by their titles. */
+/**
+ * Finds the columns of a table that a buyer has requested, by comparing their titles. The buyer's conditions (the *requirement*) have one
+ * *slot* for each requested column, and the slot's field `asks` holds the requested title.
+ */
 import type { Column } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
@@ -6,10 +9,11 @@ import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
 type Titled = Pick<Column, 'kind' | 'title' | 'unit'>;
 
+/** Normalizes a title for comparison, ignoring case and surrounding spaces. */
 export const plain = (text: string) => text.normalize('NFC').trim().toLowerCase();
 const isNamed = ({ asks }: RequirementSlot, { title }: Titled) => plain(titleWithoutUnit(title)) === plain(titleWithoutUnit(asks));
 
-/** The ways in which a column can be the requested one, best first. */
+/** The rules for matching a column to a slot, from the strictest to the loosest. */
 const rules: readonly ((slot: RequirementSlot, column: Titled) => boolean)[] = [
   ({ asks }, { title }) => plain(title) === plain(asks),
   (slot, column) => isNamed(slot, column) && column.unit === unitAsked(slot),

@@ -4,6 +4,7 @@
  */
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
+/** The column statistics (facts) that a proof establishes exactly, so both lower and upper bounds on them count as proved. */
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/spec/proofs.md, "The requirement").
- * A slot holds the conditions for one column. A fact is a statistic of a column, such as the mean.
- * A claim is a lower or upper bound on one fact.
+ * Encodes a buyer's conditions (the *requirement*) as integers for contracts and zero-knowledge circuits, and computes their hash
+ * (docs/spec/proofs.md, "The requirement"). A *slot* holds the conditions for one column.
+ * A *fact* is a statistic of a column, such as the mean. A *claim* is a lower or upper bound on one fact.
  */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';

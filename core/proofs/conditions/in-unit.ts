@@ -1,11 +1,14 @@
-/** Converts the bounds of a request and the values of a column into each other's unit, for people to read. Proofs do not use this. */
+/**
+ * Converts the bounds of a buyer's request and the values of an owner's column between their units, for example from bar to psi.
+ * The results are only for display, and proofs do not use them. A *slot* holds the conditions for one column, and a *claim* is one bound.
+ */
 import { decimalText, FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { type Fraction, unitInSi } from '../../dataset/table/units.ts';
 import { isSameUnit } from '../../dataset/units/spelling.ts';
 import { boundOf, type Claim, type RequirementSlot } from './words.ts';
 
-/** The least number of decimal places and of significant digits that a figure keeps. */
+/** The minimum numbers of decimal places and of significant digits in a displayed number. */
 export interface Precision {
   readonly decimals: number;
   readonly digits: number;
@@ -25,7 +28,7 @@ export function boundInUnit(slot: RequirementSlot, claim: Claim, unit: string, f
   return figureOf(inUnit(bound, slot.unit, unit), boundPrecision, found);
 }
 
-/** Returns whether a claim about a number column has its bound in the column's unit. */
+/** Returns whether a claim about a number column bounds a measured value, which has a unit, rather than a count. */
 export function isMeasurement({ fact }: Claim): boolean {
   return (placeOfFact('number', fact) ?? 0) >= FIRST_MEASURE;
 }
@@ -46,10 +49,13 @@ export function exactDecimal(text: string): Fraction | null {
   return whole === undefined ? null : [BigInt(`${whole}${decimals}`), powerOfTen(decimals.length)];
 }
 
-/** A figure that equals the value that it is compared with may have no last digit. */
+/** Ends the search for enough digits. If the value equals the one that it is compared with, its decimals may never end, as with 1/3. */
 const DECIMALS_MAX = 60;
 
-/** Rounds a value to a decimal. Adds digits until the decimal compares with `other` as the exact value does. */
+/**
+ * Formats a value as a rounded decimal.
+ * If `other` is given, adds digits until rounding does not change whether the value is below, equal to or above `other`.
+ */
 export function figureOf(value: Fraction, { decimals, digits }: Precision, other?: Fraction | null): string {
   for (let places = decimals; ; places++) {
     const scale = powerOfTen(places);

@@ -1,6 +1,7 @@
 /**
+ * Checks whether an owner's table fits a buyer's conditions (the *requirement*).
  * A requirement has one *slot* for each column that the buyer requests.
- * This module assigns a column of the owner's table to each slot, and reports how well the table meets the requirement.
+ * This module assigns a column of the table to each slot, and reports how well the columns' titles, units and statistics (*facts*) match.
  */
 import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked } from './columns-asked.ts';
@@ -72,11 +73,13 @@ function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, 
   const withUnit = lacksUnit ? { ...heading, unit: slot.unit } : heading;
   const meets = claimTest(asked, withUnit);
   if (meets === null) return null;
-  // Values within the bounds do not say what a column measures.
+  // A column with another title needs a fitting unit or a similar name, because values within the bounds do not show what the column
+  // measures.
   const hasFittingUnit = slot.kind === 'number' && slot.unit !== '' && heading.unit !== '';
   if (!isNamed && !hasFittingUnit && !areSimilarNames(slot.asks, heading.title)) return null;
   const claims = asked.claims.slice(0, slot.claims.length);
-  // Values can only raise a doubt by being low.
+  // A column's values can make its unit doubtful only by being low.
+  // So test both extremes once: Infinity shows whether there is always a doubt, and -Infinity whether there can be one.
   const [isDoubtful, mayBeDoubtful] = [Infinity, -Infinity].map((greatest) => unitDoubt(slot, withUnit, greatest) !== null);
   return (column: KnownColumn): Match['verdict'] => {
     if (!claims.every((claim) => meets(claim, column.facts))) return 'fails';
@@ -86,7 +89,10 @@ function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, 
   };
 }
 
-/** `table` has the verdict for each slot and each column. */
+/**
+ * Assigns a different column to each slot, so that the worst verdict is as good as possible.
+ * `table` has the verdict for each slot and each column.
+ */
 function bestAssignment(table: readonly (readonly Match['verdict'][])[], named: readonly (number | null)[]): Match {
   const chosen: (number | null)[] = named.map(() => null);
   for (const [rank, verdict] of verdicts.slice(0, -1).entries()) {

@@ -1,4 +1,7 @@
-/** Fills in the missing units of columns, using the units that a requirement asks for. */
+/**
+ * Fills in the units that an owner's columns lack, using the units that a buyer's conditions (the *requirement*) ask for.
+ * A column without a unit cannot meet a condition that has one. The requirement has one *slot* for each requested column.
+ */
 import { recordedUnit } from '../../dataset/table/conversion.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';

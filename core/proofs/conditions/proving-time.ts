@@ -1,15 +1,18 @@
-/** Estimates how long an owner needs to prove every reading. */
+/**
+ * Estimates how long an owner needs to make zero-knowledge proofs for every reading of a dataset.
+ * A buyer can demand these proofs, or check the readings after delivery instead, which is faster for large tables.
+ */
 
 import { SEGMENT_CELLS } from '../../dataset/table/constants.ts';
 import { boundOf, type Requirement } from './words.ts';
 
-/** From this number of rows on, a buyer is advised to check on delivery. */
+/** From this number of rows on, a buyer is advised to check the readings after delivery, instead of demanding a proof of every reading. */
 export const LARGE_ROWS = 100_000;
 /** The processor time of one proof of the `readings` circuit (docs/benchmarks.md). */
 const PROOF_SECONDS = 3;
 /** The buyer does not know the owner's computer, and assumes a small one. */
 const ASSUMED_CORES = 2;
-/** More cores hardly help, because the witness and the transactions take their time. */
+/** More cores than this hardly help, because computing the witness and sending the transactions then limit the speed. */
 const CORES_MAX = 6;
 
 /** Returns the time for `columns` columns of numbers or times. Text columns need no such proofs. */

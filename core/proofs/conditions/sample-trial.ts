@@ -1,4 +1,7 @@
-/** Checks whether the buyer's sample table meets a requirement. Uses the same rules as for an owner's data. */
+/**
+ * Lets a buyer test its conditions (the *requirement*) on a sample table of its own.
+ * The check uses the same rules as for an owner's data, but makes no proof.
+ */
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
 import type { Column, Table } from '../../dataset/table/table.ts';

@@ -1,7 +1,10 @@
-/** Guesses whether two column names mean the same quantity. The owner still confirms such a column. */
+/**
+ * Guesses whether two column names mean the same quantity, such as "oilTemp2" and "Oil temperature".
+ * This helps to match an owner's columns to a buyer's request when the titles differ. The owner must still confirm such a match.
+ */
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 
-/** A shorter word is part of too many others. */
+/** The minimum length for a word to match the start or end of another word. Shorter words would match too often. */
 const PART_LENGTH_MIN = 4;
 
 /** Returns whether one name has all words of the other. One shared word is not enough, as "Motor speed" and "Motor current" show. */
@@ -11,7 +14,10 @@ export function areSimilarNames(one: string, other: string): boolean {
   return hasAll(first, second) || hasAll(second, first);
 }
 
-/** Drops the unit, plural endings, and the numbers of long words: `oilTemp2` has "oil" and "temp", but `CO2` stays whole. */
+/**
+ * Splits a name into lower-case words. Drops the unit, plural endings, and digits after words of three or more letters: `oilTemp2` gives
+ * "oil" and "temp", but `CO2` stays whole.
+ */
 function wordsOf(name: string): string[] {
   const spaced = titleWithoutUnit(name)
     .normalize('NFKC')

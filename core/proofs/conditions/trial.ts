@@ -1,6 +1,6 @@
 /**
- * Checks whether a dataset meets a requirement, without making a proof.
- * For each condition (called a claim), reports whether it is met and which value the dataset actually has.
+ * A dry run that checks whether a dataset meets a buyer's conditions (the *requirement*), without making a proof.
+ * For each condition (called a *claim*), reports whether it is met and which value the dataset actually has.
  */
 import type { Sentence } from '../../base/sentence.ts';
 import { KINDS } from '../../dataset/table/constants.ts';
@@ -37,7 +37,10 @@ export interface TriedSlot {
   readonly unit: string;
   /** Whether the column has the requested kind (number, time or text) and measures the requested physical quantity, such as pressure. */
   readonly fits: boolean;
-  /** Says why a proof may not mean what the buyer asked for. Without a fit, says if the request's unit is to blame. */
+  /**
+   * A warning about units. If the column fits, it explains why a proof may not mean what the buyer asked for.
+   * Otherwise it is set only if the request's unit was published wrongly.
+   */
   readonly doubt: Sentence | null;
   readonly claims: readonly TriedClaim[];
 }
@@ -94,6 +97,7 @@ export function greatestOf({ facts, decimals }: KnownColumn): number {
 
 const foundPrecision: Precision = { decimals: 6, digits: 6 };
 
+/** Formats the column's actual value for a claim, in the buyer's unit (`found`) and in the column's unit (`own`). */
 function figuresOf(slot: RequirementSlot, claim: Claim, column: KnownColumn, fact: number): Pick<TriedClaim, 'found' | 'own'> {
   const { unit, decimals } = column;
   const held = column.facts[fact] as bigint;

@@ -1,6 +1,7 @@
 /**
- * A proof converts between any two units that have the same SI unit, even if people mean different things by them.
- * This module finds such pairs of a requested and an offered column, so both sides can be told.
+ * Detects unit conversions that a buyer probably does not intend.
+ * A proof converts between any two units that have the same SI unit, even if they measure different things, such as N.m (torque) and J
+ * (energy). This module compares a requested column (a *slot*) with an offered column, and returns a warning for both sides.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Column } from '../../dataset/table/table.ts';
@@ -18,7 +19,7 @@ type Titled = Pick<Column, 'title' | 'unit'>;
 const COLDEST = 150;
 
 /**
- * Says why a proof about this column may not mean what the buyer asked for. The words suit both the owner and the buyer.
+ * Explains why a proof about this column may not mean what the buyer asked for. The message suits both the owner and the buyer.
  * Returns null if there is no doubt, or if the units cannot be converted at all.
  * @param greatest the column's greatest value, which only the owner knows
  */
@@ -60,17 +61,20 @@ function hasOffset(unit: string): boolean {
   return unitInSi(unit).offset[0] !== 0n;
 }
 
-/** Returns whether the spelling in a title means the recorded unit. If a proof converts, only the likeliest meaning counts. */
+/**
+ * Returns whether the unit spelled in a column's title agrees with the column's recorded unit. A spelling can be ambiguous.
+ * If the proof must convert to another unit, only the likeliest meaning counts.
+ */
 function isMeant(spelling: string, title: string, unit: string, asked: string): boolean {
   const meanings = [...readUnit(spelling, title).meanings, ...readUnit(spelling).meanings];
-  // Whether a temperature is a difference is a doubt of its own.
+  // For temperatures, all meanings count, because `unitDoubt` checks separately whether the column is a temperature difference.
   const counted = unit === asked || unitInSi(unit).si === 'K' ? meanings : meanings.slice(0, 1);
   return meanings.length === 0 || counted.some((code) => isSameUnit(code, unit));
 }
 
 /**
- * Maps the SI unit of a symbol to a stand-in: energy and power, force with pressure and viscosity, frequency, and volume.
- * The stand-ins are base units, so they do not cancel each other as the symbols do in SI.
+ * Placeholder units with which `quantityMeant` marks four families of units: energy and power; force, pressure and viscosity; frequency;
+ * and volume. The keys are SI units. The placeholders are treated as base units, so they do not cancel each other as the real units do.
  */
 const standIns = new Map([
   ['J', 'Gy'],
@@ -83,8 +87,8 @@ const standIns = new Map([
 ]);
 
 /**
- * Returns a key that tells units with the same SI unit apart: N.m from J, V.A from W, /min from Hz, MJ/m3 from MPa, L/km from m2.
- * The key of a ratio is what it is a ratio of, which tells mg/kg from mL/L and from ppm.
+ * Returns a key that distinguishes units with the same SI unit: N.m from J, V.A from W, /min from Hz, MJ/m3 from MPa, L/km from m2.
+ * For a dimensionless ratio, the key is the SI unit of the numerator, which distinguishes mg/kg from mL/L and from ppm.
  */
 function quantityMeant(unit: string): string {
   if (unitInSi(unit).si === '') return unitInSi(unit.split('/')[0] as string).si;

@@ -1,7 +1,7 @@
 /**
- * Defines the readable JSON form of a requirement (docs/spec/proofs.md, "The requirement").
- * In the market contract, this JSON is named `words`.
- * The buyer publishes the JSON together with the requirement's hash. Code that reads the JSON must check it against that hash.
+ * Defines the readable JSON form of a *requirement*, the conditions that a buyer sets for the data (docs/spec/proofs.md, "The
+ * requirement"). In the market contract, this JSON is named `words`. The buyer publishes the JSON together with the requirement's hash.
+ * Code that reads the JSON must check it against that hash.
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';

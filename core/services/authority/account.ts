@@ -1,11 +1,17 @@
-/** Defines the sealed document that holds the private key of an authority's account on the chain. */
+/**
+ * An authority is the service that admits a network's members and issues their keys. It signs with its own account on the chain.
+ * This file creates that account's private key, and keeps it in an encrypted document in the authority's home.
+ */
 import { z } from 'zod';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 
-/** Only a PKG of version 1 has `masterSecret`. The secret is deleted when that PKG is split into several authorities. */
+/**
+ * Only the single key service (PKG) of a version 1 network has `masterSecret`.
+ * The secret is deleted when that service is split into several authorities.
+ */
 export const accountSchema = z.strictObject({
   version: z.literal(1),
   masterSecret: hexUpTo(256).optional(),

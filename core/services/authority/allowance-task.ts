@@ -1,4 +1,7 @@
-/** Connects the allowances to an authority's chain and scheduler. */
+/**
+ * Even a free trade needs a few coins, so an authority (the service that admits members) sends a small allowance to each member's account
+ * that has none. allowances.ts decides whom to pay. This file connects that logic to the chain, and runs it as a repeating background task.
+ */
 import { accountBalances } from '../../adapters/chain/account-balances.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
@@ -13,7 +16,7 @@ const POLL_MS = 10_000;
 
 export function addAllowances(context: AuthorityContext, index: ChainIndex): void {
   const { followed, provider, chain, keys, documents, outbox, clock, applications, scheduler } = context;
-  // On an external chain, coins are money, and an allowance would not pay a single fee.
+  // There are no allowances on an external chain. Its coins are real money, and an allowance would not cover a single fee.
   if (followed.network.chain.genesisHash === null) return;
   const { account } = keys;
   const allowances = new Allowances({
@@ -24,7 +27,8 @@ export function addAllowances(context: AuthorityContext, index: ChainIndex): voi
     position: () => followed.network.authorities?.members.findIndex((member) => member.account === account.address) ?? 0,
     async enrolled() {
       const indexed = await index.read((tables) => tables.items('entity').map(({ pseudonym }) => pseudonym));
-      // The registry of a split PKG has adopted the earlier members without events.
+      // If the network began with a single key service that was later split, the new registry took over the earlier members without
+      // emitting events. The index lacks them, so add them from our own records.
       if (followed.network.contracts.earlierRecords === undefined) return indexed;
       const signed = applications.all().flatMap(({ enrolments }) => enrolments.map(({ enrolment }) => enrolment.pseudonym));
       return [...new Set([...indexed, ...signed])];
@@ -44,7 +48,7 @@ export function addAllowances(context: AuthorityContext, index: ChainIndex): voi
   });
   scheduler.repeat('allowance-not-sent', POLL_MS, (signal) =>
     allowances.round(signal).catch((error: unknown) => {
-      // The network's health reports a silent chain.
+      // Ignore an unreachable chain here, because the network's health report already shows it.
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     }),
   );

@@ -1,7 +1,8 @@
 /**
- * Sends the allowance to each enrolled account without coins, so that it can trade for free (docs/spec/authorities.md#allowances).
- * Invariant: an authority pays an account once. The payment is stored before it is signed.
- * Invariant: the order of the payments follows from the addresses, so it does not show which of them have one member.
+ * Even a free trade needs a few coins. Each authority (a service that admits members) therefore looks for members' accounts that have none,
+ * and sends them a small amount, the allowance (docs/spec/authorities.md#allowances).
+ * Invariant: an authority pays an account only once. The payment is stored before it is signed.
+ * Invariant: the order of the payments depends only on the addresses, so it does not reveal which accounts belong to the same member.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -14,20 +15,29 @@ import { type Documents, documentFamily, hexIdsIn } from '../../sharing/document
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Outbox } from '../../sharing/outbox.ts';
 
-/** An account with less counts as having no coins. What an owner advances to a partner stays below it. */
+/** An account with less than this counts as empty. The small advance that an owner sends to a share's partner is below this amount. */
 const EMPTY_WEI = ALLOWANCE_WEI / 100n;
-/** The chain keeps the nonce, so this limit also holds for an authority that has lost its documents. */
+/**
+ * An authority stops paying allowances when its account's nonce reaches this number.
+ * The nonce is on the chain, so the limit holds even if the authority loses its stored records.
+ */
 export const ALLOWANCE_NONCE_MAX = 1_000_000;
-/** A working balance or the operator's coins often follow an enrolment. Each further authority waits this much longer. */
+/**
+ * How long the first authority waits before it pays, because a new account often gets coins from its member or the operator anyway.
+ * Each later authority in the list waits this much longer than the one before.
+ */
 export const TURN_MS = 30_000;
-/** An account that awaits starting coins waits this much longer. */
+/** The additional wait if the operator has granted the account starting coins. */
 export const STARTING_COINS_MS = 10 * 60_000;
-/** Spending the last coins causes no event, so all balances are read this often. */
+/** How often all balances are read again. We must poll, because an account that spends its last coins emits no event. */
 export const SWEEP_MS = 10 * 60_000;
 
 const paymentSchema = z.strictObject({
   version: z.literal(1),
-  /** Names the step in the outbox. It rises if a restore of the network has lost the payment. */
+  /**
+   * Part of the transaction's name in the outbox.
+   * It increases if the payment must be sent again because a restore of the network has lost it.
+   */
   attempt: z.int(),
   /** Null until the payment is final. */
   block: z.strictObject({ number: z.int(), hash: hexOfLength(32).nullable() }).nullable(),
@@ -40,7 +50,7 @@ export interface AllowancePorts {
   readonly documents: Documents;
   readonly outbox: Pick<Outbox, 'has' | 'perform'>;
   readonly clock: Clock;
-  /** Returns the authority's place in the network's list, from 0. Returns -1 if it has left. */
+  /** Returns this authority's index in the network's list of authorities, or -1 if it has left the network. */
   position(): number;
   enrolled(): Promise<readonly Hex[]>;
   isLiveMember(account: Hex): Promise<boolean>;
@@ -66,7 +76,10 @@ export class Allowances {
     this.#ports = ports;
   }
 
-  /** @throws AppError `AUTHORITY_NEEDS_COINS`, `ALLOWANCES_USED_UP`, `CHAIN_*` */
+  /**
+   * Finishes interrupted payments, looks for empty accounts, and pays those that have waited long enough.
+   * @throws AppError `AUTHORITY_NEEDS_COINS`, `ALLOWANCES_USED_UP`, `CHAIN_*`
+   */
   async round(signal: AbortSignal): Promise<void> {
     const { account: own, position } = this.#ports;
     if (position() < 0) return;

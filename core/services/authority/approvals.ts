@@ -1,6 +1,7 @@
 /**
- * Stores the proposals that this authority's operator must approve or refuse. The store also works before the authority has joined a
- * network.
+ * If several companies run a network, each has an authority (its key service), and changes such as a payment from the treasury need their
+ * operators' approval. This file stores the proposals that this authority's operator must approve or refuse, and serves them over HTTP.
+ * It also works before the authority has joined a network.
  * Invariants: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -108,7 +109,8 @@ export class Approvals {
       if (known === undefined) throw approvalUnknown(id);
       if (known.state === 'dropped' || known.state === 'expired') throw approvalEnded(known);
       isChanged = known.state === 'waiting' || known.state === 'refused';
-      // The empty reason makes a comment, which tells the other companies of a refusal or its reversal.
+      // Other companies learn of a refusal, or of its reversal, through a comment.
+      // A comment needs a reason, so store an empty one if the operator gave none.
       const noReason = outcome === 'refused' || known.state === 'refused' ? '' : undefined;
       if (isChanged) return { ...known, state: outcome, reason: reason ?? noReason };
       if (outcome === 'approved') return reason === undefined ? known : { ...known, reason };
@@ -135,7 +137,7 @@ export class Approvals {
     );
   }
 
-  /** Stores a proposal that this authority cannot sign, unless it is known. */
+  /** Stores a proposal that this authority cannot sign, in the state `dropped`. Does nothing if the proposal is already stored. */
   async addDropped(proposal: Omit<Approval, 'state'>): Promise<void> {
     await this.#update(proposal.id, (known) => known ?? { ...proposal, untilMs: this.#deadlineOf(proposal), state: 'dropped' });
   }
@@ -200,7 +202,8 @@ export class Approvals {
   }
 
   #save(all: StoredApproval[]): Promise<void> {
-    // One company can make any number of proposals that expire. They must not push out a refusal or a payment.
+    // Limit the closed proposals separately for each state.
+    // One company can let any number of proposals expire, and these must not evict the record of a refusal or a payment.
     const closed = all.filter((approval) => !isOpen(approval));
     const byState = Map.groupBy(closed, ({ state }) => state);
     const forgotten = new Set([...byState.values()].flatMap((same) => same.slice(0, -CLOSED_MAX)));
@@ -209,7 +212,7 @@ export class Approvals {
 }
 
 function requireRoom(all: readonly StoredApproval[], proposer: string): void {
-  // Other companies write the comments, so these must not use up the proposer's room.
+  // Comments come from other companies, so they do not count against the proposer's size limit.
   const own = all.filter((approval) => approval.proposer === proposer).map(({ comments: _, ...approval }) => approval);
   const isFew = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
   if (isFew && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;

@@ -1,4 +1,7 @@
-/** Checks a proposed network file that names another certificate authority (CA). */
+/**
+ * The network file names the certificate authority (CA) that clients trust for TLS. If a company proposes a file with a new CA, this rule
+ * decides what our own service does. It refuses a file that changes anything else, and otherwise asks its operator for approval.
+ */
 import { X509Certificate } from 'node:crypto';
 import { listed, say } from '../../base/sentence.ts';
 import { issuerCode, lacksCheckpoint } from '../../sharing/network-certificates.ts';
@@ -17,7 +20,7 @@ export function ruleOnCertificates(known: Pick<AuthorityContext['followed'], 'ne
   const words = [
     say`Replace the TLS certificates of the network's services on ${authority.host}.`,
     say`Members with an older version of Vouchsafe cannot reach the network until they update.`,
-    // Any authority can propose a CA of its own, and could then pose as that host.
+    // The operator must compare the code, because any company could propose a CA of its own, and then pose as that host.
     say`Before you approve, call the company that runs this host. Check that it sees the code ${issuerCode(authority)}.`,
   ];
   return { kind: 'ask', words: listed(words, ' ') };

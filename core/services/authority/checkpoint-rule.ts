@@ -1,6 +1,8 @@
 /**
- * Checks a proposed checkpoint against the chain that this authority has verified.
- * The operator approves only the first checkpoint, which locks out older validators. A later one has nothing that a person could judge.
+ * Decides whether this authority (one company's key service) signs a network file with a new checkpoint, the block from which programs
+ * verify the chain. The proposed checkpoint must match the chain that this authority has verified itself.
+ * The first checkpoint also needs the operator's approval, because it locks out validators that run an older release.
+ * Later checkpoints are signed automatically, because they contain nothing that a person could judge.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { say } from '../../base/sentence.ts';

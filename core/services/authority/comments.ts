@@ -1,6 +1,7 @@
 /**
- * Exchanges the companies' comments on proposals: refusals, reasons, and whose account a proposal names.
- * A comment is only displayed, under the name of the company that signed the request.
+ * When several companies run a network, one company proposes a decision and the others approve or refuse it.
+ * This module lets their authority services exchange comments on such proposals: a refusal, a reason, or the member whose account the
+ * proposal names. A comment decides nothing. It is only displayed, under the name of the company that signed the HTTP request.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
@@ -29,7 +30,8 @@ export function addCommentRoute(app: FastifyInstance, approvals: Approvals, sign
 export async function sendComments(context: AuthorityContext, approvals: Approvals): Promise<void> {
   const comments = (await approvals.list())
     .filter(({ state, reason, member }) => state === 'refused' || (state === 'approved' && (reason ?? member) !== undefined))
-    // Only an approval reveals the name. Otherwise a company could learn who has any account, just by proposing a payment to it.
+    // Send the member's name only with an approval.
+    // Otherwise a company could learn who owns any account, just by proposing a payment to it.
     .map(({ id, state, reason = '', member }) => ({
       id,
       isRefusal: state === 'refused',

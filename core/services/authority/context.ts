@@ -1,4 +1,7 @@
-/** The dependencies that are common to all modules of an authority's service. */
+/**
+ * Declares the dependencies that all modules of an authority share. An authority is one company's service that admits members, issues
+ * decryption keys and judges unconfirmed sales. It can start before it belongs to a network, so its dependencies come in two stages.
+ */
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
@@ -25,7 +28,7 @@ export interface AuthorityBase {
   readonly home: string;
   /** The URL of the company's own chain node. If this URL is set, the authority must read the chain only through that node. */
   readonly rpcUrl?: string | undefined;
-  /** With this, a joining node reads a closed chain at the other companies' nodes. */
+  /** Lets a joining node read the chain at the other companies' nodes if the network is closed to outsiders. */
   readonly access: ChainAccess;
   readonly documents: Documents;
   /** Stores the nonces of past HTTP requests, and the log of issued keys. */
@@ -42,7 +45,7 @@ export interface AuthorityBase {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Its tasks begin when the service listens. */
+  /** Runs the background tasks. They begin once the service listens on its port. */
   readonly scheduler: ServiceScheduler;
   /** This signal is aborted when the service stops. */
   readonly stopped: AbortSignal;

@@ -1,4 +1,7 @@
-/** Compares a proposed network file with the present one. */
+/**
+ * Compares a proposed network file, the signed list of a network's services and contracts, with the current one.
+ * Before an authority signs a proposed file, it uses this comparison to check that the file contains only the expected change.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { isPadded, type NetworkContent } from '../../sharing/network-file.ts';
 
@@ -12,7 +15,10 @@ export function rawContent(text: string): NetworkContent {
   return (JSON.parse(text) as { network: NetworkContent }).network;
 }
 
-/** Whether `text` is the present file with `change` and the next serial number. A field that is undefined in `change` must be absent. */
+/**
+ * Returns whether `text` differs from the current file only by `change` and by the next serial number.
+ * A field that is undefined in `change` must be absent.
+ */
 export function changesOnly(presentText: string, text: string, change: Partial<Content>): boolean {
   const present = rawContent(presentText);
   if (present.version !== 2 || isPadded(text)) return false;

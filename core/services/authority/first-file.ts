@@ -1,6 +1,6 @@
 /**
- * In the last step of founding a network, each founder checks the first network file and signs the file's hash.
- * The founder then waits until the chain has recorded that hash.
+ * Handles the last step of founding a network. The authority service of each founding company checks the first network file, which lists
+ * the network's services and contracts, and signs the file's hash. The founder then waits until the chain has recorded that hash.
  * Invariant: a founder signs only a file that matches the approved proposal and has the public parameters that the founders generated.
  * All contracts in the file must also have bytecode that this program knows.
  */
@@ -40,7 +40,8 @@ export function addFirstFile(
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     const founding = foundings.find(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters)));
-    // Later files must keep an unknown field, and this program cannot write one. Only the first founder could then propose changes.
+    // Refuse unknown fields, because every later network file would have to keep them, and this program cannot write them.
+    // Only the first founder could then propose changes.
     if (founding === undefined || hasUnknownFields(file) || isPadded(file))
       throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
     await checkFounding(founding.proposal);
@@ -66,7 +67,7 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   return (await storedNetworkFile(home, networkFile)) ?? signed.file;
 }
 
-/** Makes sure that the authority never joins the network of an abandoned founding. */
+/** Deletes the signed first network file, so that the authority never joins the network of an abandoned founding. */
 export function forgetFirstFile({ documents }: AuthorityBase): Promise<void> {
   return documents.remove(signedDocument);
 }

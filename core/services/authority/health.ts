@@ -1,6 +1,7 @@
 /**
- * Reports whether the authority can work, and posts the network's health to its operator's webhook.
- * A node's manager cannot do that, because it knows the passphrase and therefore talks to no other machine.
+ * Adds health monitoring to an authority, one company's key service. The module reports whether the authority is ready to work, and posts
+ * changes in the network's health findings to the operator's webhook. The process that manages the company's services cannot post them,
+ * because it knows the passphrase and therefore talks to no other machine.
  */
 import { statfs } from 'node:fs/promises';
 import type { FastifyInstance } from 'fastify';
@@ -22,7 +23,7 @@ const findingsDocument = singleDocument('announced-findings', documentShape);
 
 export function addHealth(app: FastifyInstance, context: AuthorityContext, reporter: Reporter): void {
   const { home, documents, clock, scheduler, followed, requireOperator } = context;
-  // The authority stores the nonce of every signed request.
+  // Readiness depends on the disk, because the authority stores the nonce of every signed request.
   addReadinessRoute(app, reporter, {
     disk: () => statfs(home).then(({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN),
     unwritable: probeDisk(home, scheduler, context.log),
@@ -54,7 +55,7 @@ export function addHealth(app: FastifyInstance, context: AuthorityContext, repor
     const change = readJsonBody(bodyBytes(request), webhookChange);
     const view = await webhook.change(change);
     if (change.action !== 'set') return view;
-    // A new channel has not heard of the present findings.
+    // Forget which findings were announced, so that the new webhook receives all current ones.
     await checking.mutex(async () => {
       tracked = new FindingChanges();
       await documents.remove(findingsDocument);

@@ -1,4 +1,7 @@
-/** Creates a company's folder, which holds two homes: one for the operator and one for the authority. The company joins a network later. */
+/**
+ * Creates the folder of a company that will run an authority, the service that admits members and issues keys. The folder holds two homes:
+ * `operator` for the operator's keys, and `pkg` (private key generator) for the authority's. The company joins a network later.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Serves `GET /v3/info` for an authority that has joined a network. The answer contains the authority's card and identifies the network.
+ * Serves `GET /v3/info` for an authority (one company's key service) that has joined a network.
+ * The response identifies the network, and contains the authority's card: its name, URL and public keys.
  */
 import type { FastifyInstance } from 'fastify';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';

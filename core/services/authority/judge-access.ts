@@ -1,7 +1,7 @@
 /**
- * Gives an authority's judge access to sold data.
- * This module finds the sales that the judge is currently allowed to check, and fetches the keys of the sold datasets.
- * The module also signs the judge's requests to the proxies.
+ * Gives a judge access to sold data. The judge is the part of an authority (one company's key service, or PKG) that checks a sale if the
+ * buyer does not confirm it. Each judge may open a sale only during its turn, a time window for that sale. This module finds the sales that
+ * are due, collects the keys of their datasets, and signs the judge's requests to the storage nodes (proxies).
  */
 
 import { Wallet } from 'ethers';
@@ -29,7 +29,7 @@ import { publicKeysOf } from './keys.ts';
 
 /**
  * How long the enrolment of the PKG's own account is valid.
- * The time must be less than two years, because a split of the PKG shortens longer enrolments to two years.
+ * It must be less than two years, because splitting the PKG among several authorities shortens longer enrolments to two years.
  */
 const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
@@ -51,7 +51,7 @@ export class JudgeAccess {
     const { freshness } = this.#context;
     const due = await this.#salesInTurn();
     if (due.length === 0 || freshness === undefined) return due;
-    // An old block can hide the buyer's confirmation.
+    // Require a recent block and read again, because an outdated view of the chain can miss the buyer's confirmation.
     await freshness.recentBlock();
     return this.#salesInTurn();
   }

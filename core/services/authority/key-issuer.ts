@@ -1,5 +1,7 @@
 /**
- * Issues this authority's parts of identity keys. If the network has only one authority, its part is the whole key.
+ * Issues decryption keys to members and judges. Data is encrypted for an identity, a text that serves as a public key.
+ * Each authority (one company's key service) issues a part of that identity's private key, and the requester combines the parts.
+ * If the network has only one authority, its part is the whole key.
  * Invariant: the authority encrypts each part for the requester. Before it sends a part, it records on disk that the part was issued.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';

@@ -1,7 +1,9 @@
 /**
- * Decides who may get an identity's private key (paper section 6.2; docs/spec/authorities.md). The rules use only data from final blocks.
- * A buyer has a separate identity for each offer. Only that buyer gets the key of that identity.
- * The owner and the buyers of a dataset can get the dataset's key. A judge can get that key only during the judge's turn.
+ * Decides who may get the private key of an identity, a text that serves as a public key (paper section 6.2; docs/spec/authorities.md).
+ * The rules use only data from final blocks.
+ * A buyer has a separate identity for each offer, and only that buyer gets its key.
+ * Each dataset also has an identity, whose key goes to the dataset's owner and buyers.
+ * A judge, who checks a sale that the buyer has not confirmed, can get that key only during its turn to judge the sale.
  */
 
 import { id } from 'ethers/hash';

@@ -1,6 +1,6 @@
 /**
- * Stores an authority's private keys: the key of its account, the key that signs its requests, and the key that decrypts its messages.
- * The authority's share is stored by share-keeper.ts.
+ * Stores the private keys of an authority (one company's key service): the key of its account, the key that signs its HTTP requests, and
+ * the key that decrypts its messages. The authority's share of the network's master secret is stored separately, by share-keeper.ts.
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

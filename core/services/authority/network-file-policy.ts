@@ -1,6 +1,8 @@
 /**
- * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file adds one market, closes the chain, or changes the chain nodes with their agreement, one rate, the
+ * The network file lists a network's services and contracts, and a majority of the companies' authorities must sign each change to it.
+ * This policy checks a proposed file, and describes the change for the operator who is asked to approve it.
+ * Invariant: an accepted file makes exactly one kind of change.
+ * It adds one market, closes the chain to outsiders, or changes the chain nodes (with the `agreement` setting), one exchange rate, the
  * checkpoint or the root certificate. All other content is unchanged, except for the serial number and the signer.
  */
 
@@ -29,7 +31,10 @@ export type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 
-/** `countUnready` returns how many members have never fetched a token. */
+/**
+ * Creates the policy for contract calls that record a new network file.
+ * `countUnready` returns how many members have never fetched an access token for the chain, because closing the chain could lock them out.
+ */
 export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck, countUnready: () => number): CallPolicy {
   const { followed, home } = context;
   const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
@@ -123,7 +128,10 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }
 
-/** Whether the last market is new and has known code. @throws AppError `NETWORK_CHAIN_MISMATCH` if its settings differ from the file's */
+/**
+ * Returns whether the last market in `next` is new and has bytecode that this program knows.
+ * @throws AppError `NETWORK_CHAIN_MISMATCH` if the market's settings on the chain differ from the file's
+ */
 export async function hasGenuineMarket(provider: AuthorityContext['provider'], next: Network): Promise<boolean> {
   const [present, { address, verifier }] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   const isGenuine =
@@ -141,7 +149,10 @@ function addsOnlyMarket(presentText: string, nextText: string): boolean {
   return changesOnly(presentText, nextText, { contracts: { ...present.contracts, markets } });
 }
 
-/** Returns the market without the fields that {@link marketWords} deals with. The remaining fields count as the market's proving keys. */
+/**
+ * Returns the market without its address, storage nodes and threshold, which are described to the operator separately.
+ * The remaining fields count as the market's proving keys.
+ */
 export function provingKeysOf(market: TradeMarket) {
   return { ...market, address: null, proxies: null, threshold: null };
 }

@@ -1,6 +1,7 @@
 /**
- * The service of an authority that has not joined a network yet.
- * The service accepts invitations. When the authority joins a network, the service stores that network's file.
+ * Runs an authority (one company's key service) that has not joined a network yet, called a newcomer.
+ * This reduced service can take part in founding a network, or accept an invitation to an existing one.
+ * When the authority joins a network, the service stores that network's file.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Checks two kinds of proposal and describes them for the operator: revocations, and changes to the list of validators. */
+/**
+ * Before an authority (one company's key service) signs a proposed contract call, a policy checks the call and describes it for the
+ * operator to approve. This file has the policies for revoking a member and for changing the list of validators.
+ */
 
 import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
@@ -13,8 +16,8 @@ import type { CallPolicy, Signatures } from './signatures.ts';
 import { deliverOrder, orderIn, requireNewValidatorReady } from './validator-orders.ts';
 
 /**
- * The operator approves the revocation of only one of a member's pseudonyms.
- * The authority then signs the revocations of the member's other pseudonyms, without asking the operator again.
+ * Creates the policy for revocations. A member has several pseudonyms (accounts on the chain), and the operator approves the revocation of
+ * only one of them. The authority then signs the revocations of the others without asking again.
  */
 export function revocationPolicy({ followed, provider, applications }: AuthorityContext, signatures: Signatures): CallPolicy {
   const pseudonymIn = (call: AuthoritiesCall) =>
@@ -69,7 +72,8 @@ export function validatorPolicy(context: AuthorityContext): CallPolicy {
         ? { kind: 'ask', words: validatorChangeWords(epoch.validators, order.validators) }
         : { kind: 'refuse', reason };
     },
-    // An approval can come days after the proposal. It stays valid, and the authority signs once the new validator is ready.
+    // Check the new validator just before signing, because the approval can come days after the proposal.
+    // If the check fails, the approval stays valid, and the authority signs once the validator is ready.
     async beforeSigning(call) {
       const order = orderIn(context, call);
       if (order !== null) await requireNewValidatorReady(context, order);

@@ -1,6 +1,6 @@
 /**
- * Sets the node through which a company's authority reads the chain.
- * The node must be trustworthy. A dishonest node could report a sale that never happened, and then request key parts as the buyer.
+ * Sets the chain node through which a company's authority (its key service) reads the chain. The node must be trustworthy.
+ * A dishonest node could report a sale that never happened, and then request the dataset's key as the buyer.
  */
 import { join } from 'node:path';
 import { providerOf } from '../../adapters/chain/connect.ts';

@@ -1,4 +1,8 @@
-/** Checks a proposed payment from the treasury, and describes it for the operator. */
+/**
+ * A payment from the treasury, the network's store of coins, needs the signatures of a majority of the companies' authorities.
+ * This policy checks a proposed payment, and describes it for the operator to approve.
+ * Starting coins, which a new member receives once, follow extra rules (see `StartingSignatures`).
+ */
 import { asking } from '../../adapters/chain/contract-events.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';

@@ -1,4 +1,7 @@
-/** Sends one request to all other authorities of the network file. */
+/**
+ * Lets an authority (one company's key service) send the same signed HTTP request to its peers, the other authorities that the network file
+ * lists.
+ */
 import type { z } from 'zod';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -16,7 +19,10 @@ export function peersOf({ followed, keys }: Pick<AuthorityContext, 'followed' | 
   return followed.network.authorities?.members.filter(({ account }) => account !== keys.account.address) ?? [];
 }
 
-/** Logs each failure. An authority whose release lacks the route gives no response, but does not count as failed. */
+/**
+ * Sends the request to all peers in parallel, and returns their responses. A failure is logged and sets `hasFailures`.
+ * A peer whose release lacks the route gives no response, but does not count as failed.
+ */
 export async function askPeers<Response>(
   { followed, keys, log, stopped }: AuthorityContext,
   request: PeerRequest,

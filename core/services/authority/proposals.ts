@@ -1,7 +1,8 @@
 /**
- * If this authority's operator proposes or approves a contract call, this module collects signatures and sends the call to the chain.
- * The authority retries each call until the call is final or expires.
- * A call is therefore executed once the last approval arrives, even after a crash or while the proposing operator is away.
+ * Some contract calls, such as payments from the treasury, need the signatures of a majority of the authorities, the services of the
+ * companies that run the network. If our operator proposes or approves such a call, this module collects the signatures and sends the call
+ * to the chain. It retries each call until the call is final or expires. A call is therefore executed once the last approval arrives, even
+ * after a crash or while the proposing operator is away.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -74,7 +75,9 @@ export class Proposals {
     await Promise.allSettled([...this.#attempts.values(), ...this.#unreported.values()]);
   }
 
-  /** Nobody waits for the comments, because a company may be silent. The next round sends them again. */
+  /**
+   * Sends our operator's comments on proposals in the background, because a company may be unreachable. The next round sends them again.
+   */
   #sendComments(): void {
     const { stopped, log } = this.#context;
     sendComments(this.#context, this.#approvals).catch((error: unknown) => {
@@ -82,7 +85,10 @@ export class Proposals {
     });
   }
 
-  /** The other companies may carry out a call that was refused or dropped here, or that expired while this authority was offline. */
+  /**
+   * Marks closed proposals as done if the chain has executed them after all.
+   * The other companies may execute a call that was refused or dropped here, or that expired while this authority was offline.
+   */
   async #followClosed(): Promise<void> {
     const { clock, stopped } = this.#context;
     for (const approval of await this.#approvals.history()) {
@@ -106,7 +112,7 @@ export class Proposals {
     if (state === 'checking') return null;
     if (state === 'waiting' || state === 'refused') await this.#approvals.decide(id, 'approved');
     const progress = await this.#attempt(id, call, support);
-    // The others accept a comment only once they have the proposal.
+    // Send the comments only now, because the other authorities accept a comment only once they have its proposal.
     this.#sendComments();
     return progress;
   }
@@ -133,13 +139,15 @@ export class Proposals {
 
   async #advance(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
     const own = this.#ownCard();
-    // A proposal that has just expired starts again. It must not pass for this company's own.
+    // Keep the original proposer's name.
+    // A proposal that has just expired is created again here, and must not appear to be this company's own.
     const name = (await this.#approvals.history()).find((approval) => approval.id === id)?.proposer ?? own.name;
     const state = await this.#stateOf(call, support, { ...own, name }).catch(async (error: unknown) => {
       if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id, error.sentences.what);
       throw error;
     });
-    // A stored `done` is no approval, and `collect` signs any call that the chain has not executed.
+    // Trust the stored state `done` only if the chain confirms it.
+    // That state is not an approval, and `collect` would sign any call that the chain has not executed.
     if (state !== 'approved' && !(state === 'done' && (await this.#signatures.isMade(call)))) return null;
     const { isMade, missing } = await this.#signatures.collect(call, support);
     if (isMade) {

@@ -1,4 +1,7 @@
-/** Tells another company whether this computer can connect to its node. Anybody may ask, so it dials only nodes of the network file. */
+/**
+ * Serves a route with which another company can test whether its node is reachable from this computer.
+ * The route needs no authentication, so it connects only to nodes that the network file lists.
+ */
 import type { FastifyInstance } from 'fastify';
 import { dial } from '../../adapters/http/server/reachability.ts';
 import { responseTimeout } from '../../adapters/system/timeout.ts';

@@ -1,4 +1,8 @@
-/** Runs an authority's HTTP server, both before and after the authority joins a network. The caller adds the routes. */
+/**
+ * Runs the HTTP server of an authority, one company's service that admits members and issues keys (also called PKG, private key generator).
+ * The server is used both before and after the authority joins a network.
+ * This module opens the database, keys and scheduler, and the caller adds the routes.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { ChainAccess } from '../../adapters/chain/chain-access.ts';
@@ -33,7 +37,7 @@ export interface ServerConfig
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** What a module does before the scheduler starts, and after it has closed. */
+/** A module's hooks for start-up and shutdown. They run before the scheduler starts, and after it has closed. */
 export interface BackgroundTask {
   /** Runs after the port is bound. By then it is certain that no other process runs a service from this home. */
   start?(): Promise<void> | void;

@@ -1,6 +1,7 @@
 /**
- * Signs calls of the contract `Authorities` when other authorities ask for a signature (docs/spec/authorities.md).
- * The module also collects the other authorities' signatures for this authority's calls.
+ * The contract `Authorities` executes a call, such as a payment, once a majority of the authorities (the services of the companies that run
+ * the network) have signed it (docs/spec/authorities.md).
+ * This module signs calls when other authorities ask, and collects their signatures for this authority's own calls.
  * Invariant: another authority gets a signature only if a policy (`CallPolicy`) accepts the call.
  * The operator sees only that policy's description of the call, never a description by the proposer.
  */
@@ -48,17 +49,26 @@ export type Ruling =
   | { readonly kind: 'sign' }
   /** A check is still running. The proposer asks again later. */
   | { readonly kind: 'wait' }
-  /** The operator decides. `words` must state every effect of the call, in whole sentences. */
+  /**
+   * The operator must decide.
+   * `words` is the description that the operator reads, and must state every effect of the call in whole sentences.
+   */
   | {
       readonly kind: 'ask';
       readonly words: Sentence;
       /** The member whom the call concerns. */
       readonly member?: string | undefined;
-      /** Whether an earlier decision covers the call. It is then listed only if this company proposes it. */
+      /**
+       * Whether an earlier decision of the operator already covers the call.
+       * The call then appears in the list of proposals only if this company proposes it.
+       */
       readonly isApproved?: boolean;
       readonly isStartingCoins?: boolean;
     }
-  /** `reason` is a clause without a full stop. With `words`, the operator sees the call as a dropped proposal. */
+  /**
+   * The call is refused. `reason` is a clause without a full stop.
+   * If `words` describes the call, the operator sees it as a dropped proposal.
+   */
   | { readonly kind: 'refuse'; readonly reason: Sentence; readonly words?: Sentence };
 
 /** Decides whether the authority signs calls of one kind, such as payments. */
@@ -135,10 +145,12 @@ export class Signatures {
       if (ruling.isApproved) return 'approved';
     }
     const signers = signatures.map((signature) => signerOf(id, signature));
-    // An authority asks only for calls that it has approved, also while it holds its own signature back.
+    // Count the proposer as an approver even without its signature.
+    // An authority asks only about calls that it has approved, but it withholds its signature for starting coins (see `#awaitsMajority`).
     if (!isOwn && ruling.isStartingCoins) signers.push(proposer.account);
     const signed = this.#namesOf(signers, state);
-    // Only a network file is checked. Other text would be passed on in this company's name, and fill its room at the other authorities.
+    // Store `support` only if it is a network file, because no other text has been checked.
+    // We would otherwise forward that text in our company's name, and use up our storage quota at the other authorities.
     const namesFile = argumentsOf(call, 'authorities', this.#domain.contract, 'name') !== null;
     return this.#approvals.ask({
       ...terms,
@@ -174,7 +186,8 @@ export class Signatures {
       waiting.add(connection);
       const { signature, isApproved } = await this.#ask(member, connection, { call, support, signatures: own === null ? [] : [own] });
       waiting.delete(connection);
-      // The operator waits for this result. A silent minority is asked again in the next round.
+      // Stop waiting for an unresponsive minority, because the operator is waiting for the result.
+      // The next round asks those authorities again.
       if (waiting.size === state.accounts.length - state.threshold) for (const other of waiting) other.giveUpIfSilent(ended.signal);
       const isSigned = signature !== null && signerOf(id, signature) === member.account;
       if (isSigned || (signature === null && isApproved)) approvers.add(member.account);
@@ -274,7 +287,10 @@ export class Signatures {
     return { kind: 'refuse', reason: say`this version of Vouchsafe does not know what the proposal would do` };
   }
 
-  /** An authority signs a member's starting coins only once, so it must not spend that signature on an amount without a majority. */
+  /**
+   * Returns whether this call pays a new member's starting coins, and still lacks the approval of a majority.
+   * An authority signs those coins only once for each member, so it withholds its signature until a majority agrees on the amount.
+   */
   async #awaitsMajority(call: AuthoritiesCall): Promise<boolean> {
     if (call.data !== '0x') return false;
     const approval = await this.#approvals.find(this.idOf(call));
@@ -291,7 +307,10 @@ export class Signatures {
     return signCall(this.#context.keys.account, this.#domain, call);
   }
 
-  /** Asks another authority for its signature. It is null if that authority has not decided yet, refuses, or does not answer. */
+  /**
+   * Asks another authority for its signature.
+   * The returned signature is null if that authority has not decided yet, refuses, or does not respond.
+   */
   async #ask(member: AuthorityCard, connection: ServiceConnection, body: object) {
     const { keys, log, stopped: signal } = this.#context;
     const request = { method: 'POST', path: '/v3/signatures', value: { version: 3, ...body }, signer: keySigner(keys.requestKey), signal };

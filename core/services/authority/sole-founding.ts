@@ -1,4 +1,7 @@
-/** Generates the secret of a new network that has one authority. The authority stores only its share, not the master secret. */
+/**
+ * Generates the master secret, from which all decryption keys are derived, for a new network that has only one authority (key service).
+ * The authority stores only its key share, not the master secret itself.
+ */
 import { Wallet, ZeroHash } from 'ethers';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import { deployAuthorities } from '../../adapters/chain/contract-deployment.ts';

@@ -1,6 +1,8 @@
 /**
- * Lets an authority sign only one payment of starting coins for each member (docs/spec/authorities.md).
- * Invariant: the chosen call is on disk before its signature exists. It stays for good, because the signature never expires.
+ * Starting coins are the initial balance that a new member receives from the network's treasury.
+ * This module ensures that an authority (one company's service) signs only one such payment for each member, even if companies propose
+ * different amounts or accounts (docs/spec/authorities.md).
+ * Invariant: the chosen contract call is on disk before it is signed. It is never deleted, because the signature never expires.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { paymentEffect } from '../../adapters/chain/call-effects.ts';
@@ -31,7 +33,10 @@ export class StartingSignatures {
     this.#approvals = approvals;
   }
 
-  /** Whether a payment counts as starting coins. Release 0.1.0 proposes them as an ordinary payment, so its sender and time decide. */
+  /**
+   * Returns whether a payment counts as starting coins. Version 0.1.0 proposes them as an ordinary payment, so a payment also counts if its
+   * proposer runs that version and `#isInFirstWeek` holds.
+   */
   async covers(call: AuthoritiesCall, proposer: Hex | undefined): Promise<boolean> {
     if (paysStartingCoins(call)) return true;
     const known = (await this.#approvals.list()).find((approval) => isDeepStrictEqual(approval.call, call));
@@ -50,7 +55,10 @@ export class StartingSignatures {
     return signed.length > 0 ? say`it has already signed other starting coins for this member` : null;
   }
 
-  /** Runs before any call is signed. @throws AppError `CALL_REFUSED` */
+  /**
+   * Runs before any call is signed. If the call pays starting coins, records it as the member's only such payment.
+   * @throws AppError `CALL_REFUSED`
+   */
   async reserve(call: AuthoritiesCall): Promise<void> {
     if (call.data !== '0x') return;
     await this.#mutex(async () => {
@@ -66,20 +74,24 @@ export class StartingSignatures {
   async #signedBeside(payment: AuthoritiesCall): Promise<(AuthoritiesCall | undefined)[]> {
     const { documents, followed, keys } = this.#context;
     const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(signedDocument(account))));
-    // Release 0.2.0 signs each call that it approves, and stores only the proposal.
+    // Also count proposals that version 0.2.0 stored, because that version signs each call that it approves, and keeps no other record of
+    // it.
     const own = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
     const older = (await this.#proposalsBeside(payment)).filter(({ isStartingCoins }) => isStartingCoins === undefined);
     return [...stored, ...older.filter(({ signed }) => own && signed.includes(own.name)).map(({ call }) => call)];
   }
 
-  /** Returns the call for the operator's own grant. The grant outlasts the stored proposals. */
+  /**
+   * Returns the call that pays the starting coins which our own operator granted to this member.
+   * The grant is stored for longer than the proposals are.
+   */
   #grantedBeside({ target }: AuthoritiesCall): AuthoritiesCall | undefined {
     const member = this.#context.applications.byPseudonym(target);
     const account = member?.enrolments[0]?.enrolment.pseudonym;
     return account && member?.startingCoins && startingCoinsCall(account, member.startingCoins.wei);
   }
 
-  /** Whether the call was made before the first proposal of the member's starting coins expired. */
+  /** Returns whether the call was proposed before the first proposal of the member's starting coins expired. */
   async #isInFirstWeek(call: AuthoritiesCall): Promise<boolean> {
     const [first] = await this.#proposalsBeside(call);
     if (first !== undefined) return (call.until - APPROVAL_SECONDS) * 1000 <= first.untilMs;

@@ -1,4 +1,8 @@
-/** Checks and sends the orders that change the validators. The present list always comes from the authority's verified chain. */
+/**
+ * An order is an instruction to the chain that changes its list of validators.
+ * Before an authority signs an order, it uses this module to check that the validators are ready for the change.
+ * The module also sends approved orders. The current list always comes from the chain that the authority has verified itself.
+ */
 import { argumentsOf } from '../../adapters/chain/call-effects.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { sendOrder } from '../../adapters/chain/membership-orders.ts';
@@ -24,14 +28,17 @@ export function orderIn({ followed }: OrderContext, call: AuthoritiesCall): Memb
   return data === undefined ? null : decodeMembershipOrder(fromHex(data));
 }
 
-/** Checks that the chain keeps its quorum after a plan's order. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED` */
+/**
+ * Checks that the chain keeps its quorum after an order that is one step of a larger approved change.
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`
+ */
 export async function requireStepReady(context: OrderContext, order: MembershipOrder): Promise<void> {
   const { present, next } = await listsToDial(context, order);
   if (order.changesGroups) await requireCaughtUp(context.provider, present, next);
   else await requireQuorumAfter(context.provider, present, next);
 }
 
-/** Checks that the validator which any order adds has the newest block. @throws AppError as {@link requireStepReady} */
+/** If the order adds a validator, checks that this validator has the newest block. @throws AppError as {@link requireStepReady} */
 export async function requireNewValidatorReady(context: OrderContext, order: MembershipOrder): Promise<void> {
   const { present, next } = await listsToDial(context, order);
   await requireCaughtUp(context.provider, present, next);
@@ -43,21 +50,28 @@ async function listsToDial({ followed, provider, home }: OrderContext, order: Me
   return { present: dialled(validators), next: { ...order, validators: dialled(order.validators) } };
 }
 
-/** A founded node calls its own validators over loopback, because it may be unable to reach its public name. Alone, it has them all. */
+/**
+ * Returns a function that replaces the addresses of our own validators with the loopback address. A node created by `node up --found` needs
+ * this, because it may be unable to reach its own public host name. If it is the network's only node, all validators are its own.
+ */
 async function dialledFrom(pkgHome: string | undefined, { nodes }: Network): Promise<(list: ValidatorList) => ValidatorList> {
   const own = pkgHome === undefined ? undefined : (await authorityNodeCard(pkgHome))?.validators[0];
   if (pkgHome === undefined || own === undefined) return (list) => list;
   if ((await readServiceDescription(pkgHome)).listen.front?.localPort === undefined) return (list) => list;
-  // A node at ::1 does not listen in IPv4, once it has other companies.
+  // Keep the address ::1, because such a node does not listen on IPv4 once the network has other companies.
   const isOwn = ({ host, port }: ListedValidator) => nodes?.length === 1 || (host === own.host && port === own.port && host !== '::1');
   return (list) => list.map((group) => group.map((each) => (isOwn(each) ? { ...each, host: LOOPBACK, port: own.port } : each)));
 }
 
-/** Sends an approved order, unless its epoch has ended. Safe to repeat. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
+/**
+ * Sends an approved order, unless the list of validators (the epoch) has already moved on. Safe to repeat.
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*`
+ */
 export async function deliverOrder({ followed, provider, random }: OrderContext, order: MembershipOrder): Promise<void> {
   const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
   try {
-    // Any account may send an approved order. A fresh one cannot take a nonce from the authority's outbox.
+    // Any account may send an approved order.
+    // Use a new random account, so that the nonce cannot conflict with the authority's other transactions.
     if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
   } catch (error) {
     // Another authority may have sent the order first.

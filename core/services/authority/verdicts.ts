@@ -1,8 +1,8 @@
 /**
- * Stores this judge's verdicts, and signs a verdict when another judge asks for the signature.
- * Once a majority has signed a verdict, this module sends the verdict to the chain.
+ * If a buyer does not confirm a sale, the judge in each company's authority service checks the data and reaches a verdict: whether the
+ * owner is at fault. This module stores our judge's verdicts, signs one when another judge asks, and sends it to the chain once a majority
+ * has signed. Verdicts are stored by offer id, which identifies the sale because an offer is sold only once.
  * Invariant: the judge saves a verdict to disk before signing it, and never changes a saved verdict.
- * Verdicts are stored by offer id. That id identifies the sale, because an offer is sold only once.
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';

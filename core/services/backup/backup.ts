@@ -116,7 +116,7 @@ export async function saveBackup(
   requireAcceptablePassphrase(passphrase);
   const { signal, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
-  // Read first, so a share that arrives during the backup does not count as saved.
+  // Read the number of the authority's key share first, so that a share that arrives during the backup does not count as saved.
   const share = await shareIn(opened.folder);
   const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
@@ -132,7 +132,7 @@ export async function saveBackup(
     const network = sources.find((source) => source.path === networkFile)?.place;
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
-    // The archive comes last, so it holds every file that has left the home's folder since the backup began.
+    // Copy the home's archive of finished deliveries last, so that it includes every file that has moved into it since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
@@ -281,7 +281,10 @@ async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup
   if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
 }
 
-/** Ends a restored authority's open admissions, and its auditors' access. Returns the number of those admissions. */
+/**
+ * Cancels a restored authority's unused admissions (approvals in advance) and removes its auditors, because both may be outdated.
+ * Returns the number of cancelled admissions.
+ */
 async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, manifest: BackupManifest): Promise<number> {
   const found = homesOf(manifest).find(([name]) => kind === 'pkg' || name === 'pkg');
   if (found === undefined) return 0;
@@ -297,7 +300,10 @@ function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {
   return manifest.version === 3 ? Object.entries(manifest.homes) : [['', manifest.homeKey]];
 }
 
-/** Seals the key of each home with `lock`. Homes that share a key also share its sealed form, which then opens once for all. */
+/**
+ * Encrypts the key of each home with `lock`.
+ * Homes with the same key also share its encrypted form, so it needs to be decrypted only once for all of them.
+ */
 async function adoptHomes(folder: string, manifest: BackupManifest, lock: DocumentLock): Promise<void> {
   const adopted = new Map<Hex, string>();
   for (const [name, key] of homesOf(manifest)) {
@@ -332,7 +338,7 @@ function watchOf(watch: BackupWatch): BackupOptions {
   return { signal: watch.signal, onProgress: stepOf('verify', watch) };
 }
 
-/** Reports a step's progress about a thousand times at most, however many files there are. */
+/** Returns a progress callback for one step. It reports at most about a thousand times, however many files there are. */
 function stepOf(step: BackupProgress['step'], { onProgress }: BackupWatch): (done: number, total: number) => void {
   let next = 0;
   return (done, total) => {
@@ -363,7 +369,7 @@ function summaryOf(kind: HomeKind, { createdAtMs, files, archived }: Contents): 
 }
 
 /**
- * Yields the bytes of a file. If the file is a sealed document or the network file, also validates its content after the last byte.
+ * Yields the bytes of a file. If the file is an encrypted document or the network file, also validates its content after the last byte.
  * If the content is invalid, the generator throws, and the backup is refused.
  */
 async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): AsyncGenerator<Uint8Array> {

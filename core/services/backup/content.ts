@@ -87,7 +87,7 @@ export function contentOf(opened: OpenHome | OpenNetwork, staging: Staging): Pro
 }
 
 async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content> {
-  // The documents and the database may name a file that is deleted a moment after they were read.
+  // Pin the files before reading the documents and the database, which may refer to a file that is deleted a moment later.
   const before = await pinned(await personsFiles(home.folder, new Map()), staging);
   const { key, documents } = await home.snapshot();
   try {
@@ -105,7 +105,8 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
       });
     }
     const listed = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
-    // A restored storage node removes the files that its database does not list.
+    // Of the files pinned earlier, keep those whose dataset has a document.
+    // For a storage node, keep all, because after a restore it removes the files that its database does not list.
     const named = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
     const sources = new Map([...named, ...(await pinned(listed, staging))].map((source) => [source.path, source]));
     return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()] };
@@ -114,12 +115,15 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
   }
 }
 
-/** Leaves out the files that were deleted since they were listed. */
+/**
+ * Pins each file in the staging area, so that deleting the original does not affect the backup.
+ * Omits the files that were deleted since they were listed.
+ */
 async function pinned(sources: readonly Source[], staging: Staging): Promise<Source[]> {
   const kept: Source[] = [];
   for (const [index, { path, place }] of sources.entries()) {
     if (index % 1000 === 999) await breathe();
-    // A dataset's folder is deleted as a whole, so no link may lie in it.
+    // Put the link outside a dataset's folder, because that folder can be deleted as a whole.
     const link = await staging.pin(place, path.split('/').length > 2 ? dirname(dirname(place)) : dirname(place));
     if (link !== null) kept.push({ path, place: link });
   }
@@ -145,7 +149,8 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     }
   }
   for (const source of await pinned(existing(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
-  // The shared ledger may lie in the home of a retired validator, which has no genesis document.
+  // Search all validators' homes for the genesis document, because the shared ledger may be in the home of a retired validator, which has
+  // none.
   const validators = [...homes.keys()].filter(isValidatorHome);
   const [genesis] = validators.flatMap((name) => sources.get(`${name}/genesis.json`) ?? []);
   if (genesis !== undefined) {
@@ -174,7 +179,10 @@ async function copyStopped(network: string, validators: readonly string[], genes
   await copyFirstIntact(folders, target);
 }
 
-/** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
+/**
+ * Determines from a home's content whether it belongs to a member, an operator or a service.
+ * @throws AppError `BACKUP_NOT_A_PERSONS_HOME`
+ */
 async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<AnyHomeKind> {
   if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
   if (documents.has('operator')) return 'operator';
@@ -211,7 +219,7 @@ async function settled(home: string, documents: readonly string[]): Promise<void
     await wait(settleMs);
 }
 
-/** Lists the files of a person's home, excluding the sealed documents. */
+/** Lists the files of a member's home, excluding the encrypted documents. */
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
   await settled(home, [...documents.keys()]);
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
@@ -228,7 +236,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   return found;
 }
 
-/** Lists the files of an operator's or service's home, excluding the sealed documents. Its database is copied first. */
+/** Lists the files of an operator's or service's home, excluding the encrypted documents. A service's database is copied first. */
 async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>, staging: Staging): Promise<Source[]> {
   if (kind === 'front') return [];
   // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
@@ -261,7 +269,10 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
   return [...found, { path: serviceFile, place }, ...(await filesIn(home, 'ciphertexts'))];
 }
 
-/** A node's spare validators and storage nodes have no genesis document or network file. */
+/**
+ * Returns those of `paths` that exist in `folder`.
+ * For example, a node's spare validators and storage nodes have no genesis document or network file.
+ */
 function existing(folder: string, paths: readonly string[]): Source[] {
   return paths.map((path) => ({ path, place: join(folder, path) })).filter(({ place }) => existsSync(place));
 }

@@ -1,4 +1,7 @@
-/** Reads and writes the files of a backup. A home may have a million small files, so the cost of each file counts. */
+/**
+ * Reads the files that go into a backup, and writes the files of a restore.
+ * A home may have a million small files, so this module keeps the overhead for each file low.
+ */
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, fsync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -12,7 +15,7 @@ import type { Source } from './content.ts';
 
 /** A file up to this size is read in one synchronous call, which costs a tenth of a stream. */
 const smallBytes = 64 << 10;
-/** A disk confirms many flushes in the time that it needs for one. */
+/** How many files are flushed in parallel. A disk confirms many flushes in the time that it needs for one. */
 export const flushesAtOnce = 32;
 
 /** Hashes the files. `onProgress` gets the number of bytes that are read, and their total. @throws AppError `FILE_NOT_READABLE` */
@@ -26,7 +29,7 @@ export async function inputsOf(
   const inputs: BackupInput[] = [];
   let done = 0;
   for (const [index, { path, place }] of sources.entries()) {
-    // Let the process hear that the user has cancelled.
+    // Yield to the event loop, so that the process notices if the user cancels.
     if (index % 100 === 0) await breathe();
     const isSmall = (sizes[index] as number) <= smallBytes;
     const hash = createHash('sha256');

@@ -1,4 +1,7 @@
-/** Changes the passphrase of a home, or of all homes of a node or network. Their keys stay the same. */
+/**
+ * Changes the passphrase of a home, or of all homes of a node or network. Only each home's key is encrypted again.
+ * The key itself, and therefore the data that it encrypts, stays the same.
+ */
 import { realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { isNetworkHome } from '../../adapters/home/backup-manifest.ts';
@@ -11,7 +14,7 @@ import { isNode } from '../company/node-folder.ts';
 import { homesIn } from './content.ts';
 
 /**
- * Returns the number of homes. The same call finishes a change that was interrupted.
+ * Changes the passphrase from `current` to `next`, and returns the number of homes. Repeating the call finishes an interrupted change.
  * @throws AppError `HOME_MISSING`, `HOME_IN_USE`, `HOME_PART_OF_NODE`, `SEALED_*`, `PASSPHRASE_*`, `DISK_*`
  */
 export async function changePassphrase(folder: string, current: DocumentLock, next: DocumentLock): Promise<number> {
@@ -19,12 +22,12 @@ export async function changePassphrase(folder: string, current: DocumentLock, ne
   const homes = await homesAt(folder);
   const locks: HomeLock[] = [];
   try {
-    // A running program keeps the old passphrase, and would fail when it next opens a home.
+    // Take all locks first, because a running program would keep the old passphrase, and fail when it next opens a home.
     if (isNode(folder)) locks.push(lockHome(folder, 'node.lock'));
     for (const home of homes) locks.push(lockHome(home));
     await resealHomeKeys(homes, current, next).catch((error: unknown) => {
       if (!isAppError(error, 'SEALED_WRONG_PASSPHRASE')) throw error;
-      // An interrupted change may have come so far that only the new passphrase opens all homes.
+      // Retry with the new passphrase, because after an interrupted change it may be the only one that opens all homes.
       return resealHomeKeys(homes, next, next);
     });
     return homes.length;

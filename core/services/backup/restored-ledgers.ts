@@ -1,4 +1,7 @@
-/** Places the one ledger of a backup in the homes of the restored validators (docs/spec/shared-ledger.md). */
+/**
+ * A network's backup contains only one copy of the ledger, the validators' database of blocks. During a restore, this module decides which
+ * validators' homes get a full copy, and links the files into the other homes that need them (docs/spec/shared-ledger.md).
+ */
 import { createReadStream } from 'node:fs';
 import { link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import type { FileWriter } from './many-files.ts';
 
 const known = new WeakMap<BackupManifest, string[][]>();
 
-/** Groups the validators that have run by the ledger that they share. */
+/** Groups the validators' homes by the ledger that they share. Omits validators that have never run. */
 function sharingHomes(manifest: BackupManifest): string[][] {
   const hasRun = (home: string) => isValidatorHome(home) && manifest.files.some(({ path }) => path === `${home}/genesis.json`);
   const homes = manifest.version === 3 ? Object.keys(manifest.homes) : [];
@@ -18,12 +21,18 @@ function sharingHomes(manifest: BackupManifest): string[][] {
   return groups;
 }
 
-/** Returns the homes that get a full copy: one of a node's, and two of a sole operator's. */
+/**
+ * Returns the homes that get a full copy of the ledger: one among a node's validators, and two among the validators of an operator who runs
+ * the network alone.
+ */
 export function ledgerKeepers(manifest: BackupManifest): string[] {
   return sharingHomes(manifest).flatMap((homes) => homes.slice(0, 1));
 }
 
-/** A sole operator's other validators may run alone, so they need a ledger too. Its tables are hard links, because they never change. */
+/**
+ * Gives a sole operator's remaining validators a ledger too, because each may be started on its own.
+ * The database's table files never change, so they are hard links where possible.
+ */
 export async function linkLedgers(folder: string, manifest: BackupManifest, writer: FileWriter): Promise<void> {
   const files = manifest.files.filter(({ path }) => path.startsWith('ledger/'));
   for (const [keeper = '', ...others] of sharingHomes(manifest)) {
@@ -40,7 +49,10 @@ export async function linkLedgers(folder: string, manifest: BackupManifest, writ
   }
 }
 
-/** Some file systems have no links. Windows may refuse to delete a link while another ledger has the file open. */
+/**
+ * Tries to create a hard link, and returns whether that succeeded. Some file systems have no links.
+ * Windows is skipped, because it may refuse to delete a link while another ledger has the file open.
+ */
 async function isLinked(from: string, to: string): Promise<boolean> {
   if (process.platform === 'win32') return false;
   return link(from, to).then(

@@ -1,6 +1,6 @@
 /**
- * Sets up a backup schedule and makes its backups.
- * Invariants: a file gets a backup's name only after it was verified. Old backups are removed only after that.
+ * Makes automatic backups of a home or a whole network at regular intervals, and removes the oldest ones.
+ * Invariants: a new file gets its final name only after it was verified, and old backups are removed only after that.
  * A file is removed only if this schedule recorded it, and it is still the file that was recorded.
  */
 import { createHash, randomBytes } from 'node:crypto';
@@ -50,7 +50,10 @@ const passphraseName = 'backup-schedule';
 const pollMs = 10_000;
 const headBytes = 4096;
 
-/** The mount point of a disconnected drive is an empty folder. This file tells the two apart. */
+/**
+ * Returns the path of the marker file in the backup folder.
+ * Without it, the empty mount point of a disconnected drive would look like the real folder.
+ */
 const markerOf = ({ folder, id }: Pick<Schedule, 'folder' | 'id'>) => join(folder, `.vouchsafe-schedule-${id}`);
 
 /**
@@ -128,7 +131,8 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   const name = `${label}-${time}-${randomBytes(4).toString('hex')}.vouchsafe-backup`;
   const share = await shareIn(home);
   let record = await readRecord(home, schedule);
-  // On a full disk, fail here. A failure that cannot be recorded is retried at once, and must not cost a whole backup each time.
+  // Write the record first, to fail early if the disk is full.
+  // A failure that cannot be recorded is retried at once, and each retry must not cost a whole backup.
   await writeRecord(home, record);
   try {
     const { bytes } = await saveBackup(opened, unverified, passphrase, { signal, replaces: true, knownAs: folder, ...(cost && { cost }) });
@@ -149,11 +153,14 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   if (current?.id === id) await writeRecord(home, { ...record, made: await removeOldest(current, record.made, log) });
 }
 
-/** Returns the backups that remain. A file that is gone or was replaced is forgotten, and does not count towards `keep`. */
+/**
+ * Deletes all but the newest `keep` backups, and returns those that remain.
+ * A file that is gone or was replaced is forgotten, and does not count towards `keep`.
+ */
 async function removeOldest({ folder, keep }: Schedule, made: readonly MadeBackup[], log: ServiceLog): Promise<MadeBackup[]> {
   const present: MadeBackup[] = [];
   for (const backup of made) if (await writing(folder, () => isUnchanged(folder, backup))) present.push(backup);
-  // If the new backup has already been taken away, the older ones are all that the folder has.
+  // Delete nothing if the new backup has already been moved away, because the older ones are then all that the folder has.
   if (present.at(-1) !== made.at(-1)) return present;
   for (const { name } of present.slice(0, -keep)) {
     const file = join(folder, name);
@@ -182,7 +189,7 @@ async function isWhole(opened: Opened): Promise<boolean> {
   return !('homes' in opened) || (await homesIn(opened.folder)).join() === [...opened.homes.keys()].join();
 }
 
-/** Lends the key of the home. For a network, that is the operator's home. */
+/** Calls `use` with the home's key, and erases the key afterwards. For a network, uses the key of the operator's home. */
 async function withKey<Result>(opened: Opened, use: (key: Uint8Array) => Promise<Result>): Promise<Result> {
   const { key } = await ('homes' in opened ? (opened.homes.get('operator') as OpenHome) : opened).snapshot();
   return use(key).finally(() => key.fill(0));

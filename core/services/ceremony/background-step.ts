@@ -1,5 +1,6 @@
 /**
- * Runs the long computations (steps) of a ceremony's host in the background, one at a time.
+ * In a ceremony, members jointly create the proving keys for zero-knowledge proofs, and one company's service acts as the host.
+ * This module runs the host's long computations (steps) in the background, one at a time.
  * A step takes too long for one HTTP request, so callers poll for its progress.
  */
 import { say } from '../../base/sentence.ts';

@@ -1,5 +1,5 @@
 /**
- * Connects a step of the ceremony to the IPC call that started the step.
+ * Connects a step of a ceremony, in which members jointly create the proving keys, to the IPC call that started the step.
  * Cancelling the call cancels the step, and the step's progress appears in the window's list of tasks.
  */
 import type { CeremonyWatch } from '../../sharing/ceremony.ts';

@@ -1,5 +1,7 @@
 /**
- * Verifies a ceremony in one of two ways. The *full check* reads the complete files of the proving keys.
+ * Verifies the result of a ceremony, the Groth16 trusted setup in which members jointly create the proving keys.
+ * Its phase 1 (Powers of Tau) serves all circuits, and its phase 2 makes one key for each circuit.
+ * The *full check* reads the complete files of the proving keys.
  * The *quick check* ({@link checkContributions}) verifies only the contributions that the network file lists.
  */
 import { isDeepStrictEqual } from 'node:util';

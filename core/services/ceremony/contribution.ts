@@ -1,4 +1,8 @@
-/** Makes one contribution to a ceremony, for a member or a node. */
+/**
+ * Makes a member's or node's contribution to a ceremony, the trusted setup in which several parties create the proving keys for
+ * zero-knowledge proofs. The contributor asks the ceremony's host for the turn, the exclusive right to upload.
+ * It then checks the latest files, mixes a random secret into them, and uploads the result.
+ */
 import { contribute as contributeToKey, contributeToPowers } from '../../adapters/ceremony/ceremony.ts';
 import type { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
@@ -15,14 +19,14 @@ interface Contributing {
   readonly client: CeremonyClient;
   readonly space: Workspace;
   readonly name: string;
-  /** Runs before the upload, so that the contributor recognises its contribution after a crash. */
+  /** Saves the contribution's name and code. Runs before the upload, so that the contributor recognises its contribution after a crash. */
   store(own: Contributor): Promise<void>;
 }
 
 /** Returns once the host has accepted the contribution. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
 export async function addContribution({ open, client, space, name, store }: Contributing, watch: CeremonyWatch): Promise<Contributor> {
   if (open.isClosed) throw ceremonyNotOpen();
-  // Computing the first keys can take minutes, and nobody else can contribute during a turn.
+  // Compute the initial keys of phase 2 before taking the turn, because that can take minutes, during which nobody else could contribute.
   if (open.phase === 2) await firstKeysOf(space, open, watch);
   const { token, ceremony } = await client.post('turn', turnSchema);
   try {

@@ -1,4 +1,7 @@
-/** The errors that several steps of a ceremony share. */
+/**
+ * The errors that several steps of a ceremony share.
+ * A ceremony is the trusted setup in which members jointly create the proving keys for zero-knowledge proofs.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 

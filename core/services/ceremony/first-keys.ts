@@ -1,5 +1,6 @@
 /**
- * Determines a ceremony's first keys. These are the proving keys at the start of phase 2, before any member has contributed to them.
+ * A ceremony is the Groth16 trusted setup in which members jointly create the proving keys. This module determines its *first keys*: the
+ * proving keys that are derived from the result of phase 1 (Powers of Tau), before any member has contributed to them in phase 2.
  * Invariant: the hash of a first key never comes from another party.
  * The hash is either built into this program (*pinned*) or computed on this machine.
  */

@@ -1,4 +1,7 @@
-/** Finds the authority that hosts a ceremony, and the services that have a ceremony's files. */
+/**
+ * In a ceremony, members jointly create new proving keys, and one company's authority service acts as the host.
+ * This module finds that host, and lists the services from which a ceremony's files can be downloaded.
+ */
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { RequestSigner } from '../../adapters/http/request-signature.ts';

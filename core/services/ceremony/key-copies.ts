@@ -1,4 +1,7 @@
-/** Copies the proving keys and the files of finished ceremonies to a proxy, which serves them to the members. */
+/**
+ * Copies the proving keys to a storage node (proxy), which serves them to the members.
+ * Also copies the files of finished ceremonies, the procedures in which members jointly created those keys.
+ */
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';

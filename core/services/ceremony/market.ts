@@ -1,4 +1,7 @@
-/** Makes the market that uses a ceremony's keys. */
+/**
+ * After a ceremony has created new proving keys, the network needs a new market, the smart contract that checks proofs and holds payments.
+ * This module builds that market's entry for the network file, and deploys its contracts.
+ */
 import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { assert } from '../../base/assert.ts';
@@ -9,7 +12,10 @@ import type { Network, TradeMarket } from '../../sharing/network-file.ts';
 
 export type MarketContracts = Pick<TradeMarket, 'address' | 'verifier'>;
 
-/** Returns the newest market with the ceremony's keys. It needs the contracts from {@link deployKeys}. */
+/**
+ * Returns a copy of the newest market's entry with the ceremony's keys.
+ * The caller must still fill in the contract addresses from {@link deployKeys}.
+ */
 export function marketWithKeys(network: Network, { powers, contributors, keys }: Hosted, outcome: Outcome): TradeMarket {
   const newest = network.markets.at(-1) as TradeMarket;
   const ceremony: Ceremony = { powers, contributors, transcripts: {} };

@@ -1,6 +1,6 @@
 /**
- * A turn is the temporary right to upload files to the authority that hosts a ceremony.
- * Only one party has the turn at a time. If that authority restarts, the turn ends.
+ * In a ceremony, members create the proving keys by contributing one after another. A turn is the temporary right to upload a contribution
+ * to the service that hosts the ceremony. Only one party has the turn at a time. If the host restarts, the turn ends.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';

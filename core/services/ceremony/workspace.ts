@@ -1,4 +1,7 @@
-/** A folder for the files of a ceremony. The name of each complete file is the SHA-256 hash of its content. */
+/**
+ * Manages the working folder for the files of a ceremony, the trusted setup in which members jointly create the proving keys.
+ * The name of each complete file is the SHA-256 hash of its content, and missing files are downloaded on demand.
+ */
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';

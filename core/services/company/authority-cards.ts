@@ -1,5 +1,6 @@
 /**
- * Finds the authority of another company from its address. Also finds the operator's own authority from the files in the company's folder.
+ * Locates authorities, the key services of the companies that run a network. Another company's authority is found from the address that the
+ * company gave us. The operator's own authority is found from the files in the company's folder.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +35,7 @@ export async function cardAt(address: string, signal?: AbortSignal): Promise<Aut
   return card;
 }
 
-/** @throws AppError `SERVICE_*` */
+/** Fetches an authority's card, and the network to which it belongs. @throws AppError `SERVICE_*` */
 export function infoAt(destination: Destination, signal?: AbortSignal): Promise<AuthorityInfo> {
   return connectTo(destination, say`authority`).requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
 }
@@ -45,7 +46,7 @@ export async function ownDestination(home: string, known?: Network): Promise<Des
   const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
   if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
   const network = known ?? (await networkIn(home)).network;
-  // A PKG of version 1 may run behind a reverse proxy. In that case only the network file has the PKG's public address.
+  // A key service (PKG) of version 1 may run behind a reverse proxy. In that case only the network file has its public address.
   const { authorities, earlier } = network;
   const listed = authorities === undefined ? network.pkg : authorities.members.find(({ account }) => account === earlier?.enrolmentAddress);
   const url = listed?.url ?? (description === undefined ? network.pkg.url : addressFor(description.listen));
@@ -60,7 +61,7 @@ function addressInvalid(what: Sentence): AppError {
   });
 }
 
-/** @throws AppError `SERVICE_*` */
+/** Asks an authority whether it holds a current share of the network's master secret. @throws AppError `SERVICE_*` */
 export function shareStatusOf(service: Pick<AuthorityCard, 'name' | 'url' | 'authority'>, network: Network, signal: AbortSignal) {
   return authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
 }

@@ -26,7 +26,7 @@ const scheduleShape = backupRhythm.extend({
   /** A schedule that is turned on again, or moves to another folder, gets a new id. */
   id: scheduleId,
   folder: path,
-  /** The backups' passphrase, sealed with the home's key. */
+  /** The backups' passphrase, encrypted with the home's key. */
   passphrase: z.base64().max(16_384),
   sinceMs: z.int(),
   /** Counts the changes. Each change is followed by a backup, which shows that the settings work. */
@@ -84,16 +84,17 @@ export function writeRecord(home: string, record: BackupRecord): Promise<void> {
   return writeJsonAtomically(recordFile(home), record);
 }
 
-/** Returns the time of the next backup. An attempt in the future means that the clock was set back, so the next one is due now. */
+/** Returns the time of the next backup. If the last attempt is dated in the future, the clock was set back, so a backup is due now. */
 export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number, hasOldShare = false): number {
   const latest = failure ?? last;
   if (latest === null || latest.revision !== revision || latest.atMs > nowMs) return nowMs;
-  // If only the removal failed, the backup itself is there. More backups would only fill the folder sooner.
+  // Retry early only if the backup itself failed.
+  // If only the removal of old backups failed, more backups would just fill the folder sooner.
   if (latest.atMs !== last?.atMs) return latest.atMs + retryMs;
   return hasOldShare ? nowMs : latest.atMs + everyHours * hourMs;
 }
 
-/** Returns null without a schedule. This needs no key. */
+/** Returns the schedule and its status for display, or null if there is no schedule. The home need not be unlocked. */
 export async function scheduleView(home: string, nowMs: number): Promise<ScheduleView | null> {
   const schedule = await readSchedule(home);
   if (schedule === null) return null;

@@ -1,4 +1,8 @@
-/** Says whether a node, a network's folder or an authority's home has a backup that can replace it. This needs no key. */
+/**
+ * Reports whether a company's node, a network's folder or an authority's home has a backup from which it could be restored.
+ * Such a backup must contain the authority's current key share, its part of the network's master secret.
+ * The check reads only unencrypted files, so it needs no passphrase.
+ */
 import { join } from 'node:path';
 import { lastBackup } from './backup-notes.ts';
 import { scheduleView } from './backup-schedule.ts';
@@ -10,17 +14,21 @@ interface BackupState {
   readonly lastAtMs: number | null;
 }
 
-/** Counts manual and scheduled backups. @throws AppError `BACKUP_SCHEDULE_DAMAGED`, `FILE_NOT_READABLE` */
+/**
+ * Returns the backup state of `folder`, considering both manual and scheduled backups.
+ * @throws AppError `BACKUP_SCHEDULE_DAMAGED`, `FILE_NOT_READABLE`
+ */
 export async function backupState(folder: string, nowMs: number): Promise<BackupState> {
   const times: number[] = [];
   let hasShare = false;
   let isOverdue = false;
-  // Single services are saved one by one, but a node can be restored only as a whole.
+  // A backup of only the authority's home (`pkg`) counts if the services run separately.
+  // It does not count for a node, which can be restored only as a whole.
   for (const home of isNode(folder) ? [folder] : [folder, join(folder, 'pkg')]) {
     const schedule = await scheduleView(home, nowMs);
     isOverdue ||= schedule?.isOverdue === true;
     const scheduled = await lastBackup(home, 'scheduled');
-    // Version 0.2.0 kept only the schedule's record.
+    // Fall back to the schedule's own record, because version 0.2.0 wrote no separate note of the last backup.
     scheduled.savedAtMs ??= schedule?.lastAtMs ?? null;
     for (const { savedAtMs, hasOldShare } of [scheduled, await lastBackup(home, 'manual')]) {
       if (savedAtMs === null) continue;

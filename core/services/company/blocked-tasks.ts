@@ -1,4 +1,8 @@
-/** Each process of a node reports its blocked tasks at a local socket. A file would outlive a crash, and fail on a full disk. */
+/**
+ * Reports which background tasks of a company's node are blocked by an error. A node runs one manager process, and one process for each
+ * role, such as validators or storage. Each process serves its list on a local socket, because a status file would remain after a crash,
+ * and could not be written on a full disk.
+ */
 import { join } from 'node:path';
 import { connectToHome, listenInHome } from '../../adapters/home/home-socket.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -13,7 +17,10 @@ import { homesOf, type RoleName, readNode, roleNames } from './node-folder.ts';
 const RESPONSE_MS = 5000;
 const RESPONSE_LENGTH_MAX = 1 << 20;
 
-/** The manager listens in the node's folder, and a role in the first of its homes. */
+/**
+ * Serves this process's blocked tasks on a socket in `folder`.
+ * The manager uses the node's folder, and every other process uses the first of its homes.
+ */
 export function serveBlockedTasks(folder: string, scheduler: ServiceScheduler, log: ServiceLog): Promise<Stoppable> {
   const start = async () => {
     const { close } = await listenInHome(folder, (socket) => socket.resume().end(JSON.stringify(scheduler.blockedTasks())));
@@ -22,7 +29,11 @@ export function serveBlockedTasks(folder: string, scheduler: ServiceScheduler, l
   return superviseService({ name: 'status', log, world: scheduler.world, start });
 }
 
-/** `tasks` is null if the process does not answer. This needs no key and takes no lock. @throws AppError `NODE_*` */
+/**
+ * Asks each process of the node for its blocked tasks. `tasks` is null if a process does not respond.
+ * Needs no passphrase and takes no lock.
+ * @throws AppError `NODE_*`
+ */
 export async function blockedTasksOf(home: string): Promise<{ process: 'manager' | RoleName; tasks: BlockedTask[] | null }[]> {
   const settings = await readNode(home);
   return Promise.all(

@@ -1,4 +1,7 @@
-/** Reads and writes the small public files through which a node's processes inform each other. */
+/**
+ * A company's node runs its services in several processes.
+ * This module reads and writes the small unencrypted files through which those processes share settings and state.
+ */
 import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
@@ -35,7 +38,10 @@ export async function intactJsonIn<Value>(path: string, schema: z.ZodType<Value>
   return schema.safeParse(tryParseJson(await textIn(path))).data;
 }
 
-/** Writes the file if its text differs. A symbolic link is replaced, because a confined role could point it at another role's file. */
+/**
+ * Writes the file if its text differs.
+ * A symbolic link is replaced, not followed, because a sandboxed process of the node could point it at another process's file.
+ */
 export async function putText(path: string, text: string): Promise<void> {
   if ((await textIn(path)) !== text) await writeFileAtomically(path, utf8(text), 0o600, { replacesLink: true });
 }

@@ -1,4 +1,8 @@
-/** Asks the authorities to approve a contract call. The operator sends the proposal through the operator's own authority. */
+/**
+ * Lets an operator's program propose a contract call, such as a payment from the treasury, that a majority of the companies which run the
+ * network must approve. The proposal goes to the operator's own authority service, which collects the other companies' signatures.
+ * A call's *effect* is the call without its deadline.
+ */
 
 import { type CallEffect, isSameEffect } from '../../adapters/chain/call-effects.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
@@ -15,7 +19,7 @@ import type { Network } from '../../sharing/network-file.ts';
 
 /**
  * Returns a {@link Majority}, through which the operator asks the authorities for approvals.
- * Returns null before the hand-over, because the operator needs no approvals until then.
+ * Returns null until the network's creator has handed control over to the authorities, because no approvals are needed before that.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function majorityOf(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
@@ -24,7 +28,7 @@ export async function majorityOf(provider: ChainProvider, network: Network, own:
   return (await majority.reader.state()).networkFile === null ? null : majority;
 }
 
-/** @throws AppError `CHANGE_NEEDS_SPLIT` */
+/** Returns the network's authorities and their contract. @throws AppError `CHANGE_NEEDS_SPLIT` if the network file lists none */
 export function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {
   if (authorities !== undefined) return authorities;
   throw new AppError('CHANGE_NEEDS_SPLIT', {
@@ -58,8 +62,9 @@ export class Majority {
   }
 
   /**
-   * Like {@link make}, for an effect that could happen twice. The call stays in `document` until the operator has an answer.
-   * The authority goes on with an interrupted proposal, so a repeat must resume that call. `isResumed` says that it did.
+   * Like {@link make}, but for an effect that a retry could duplicate, such as a payment.
+   * The authority continues with a proposal even if this program is interrupted.
+   * So the call is stored in `document` until there is a result, and a retry resumes that call and sets `isResumed`.
    */
   async makeOnce(
     effect: CallEffect,

@@ -1,4 +1,7 @@
-/** Finds node cards: another company's from its address, and an authority's own in its home. */
+/**
+ * A node card lists the URL and public keys of one company's node.
+ * This module fetches another company's card from its address, and reads our own node's card from the home of its authority service.
+ */
 import { join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -8,7 +11,11 @@ import { nodePaths } from '../../sharing/nodes/urls.ts';
 import { connectTo } from '../network/service-connection.ts';
 import { jsonIn } from './files.ts';
 
-/** Fetches a card. The fingerprint authenticates it, so any certificate will do. @throws AppError `NODE_ADDRESS_INVALID`, `SERVICE_*` */
+/**
+ * Fetches the card of the node at `address`.
+ * The fingerprint at the end of the address authenticates the card, so any TLS certificate is accepted.
+ * @throws AppError `NODE_ADDRESS_INVALID`, `SERVICE_*`
+ */
 export async function nodeCardAt(address: string, signal?: AbortSignal): Promise<NodeCard> {
   const parsed = isAllowedUrl(address) ? new URL(address) : null;
   if (parsed === null || !/^\/#[0-9a-f]{32}$/.test(parsed.href.slice(parsed.origin.length)))
@@ -19,7 +26,7 @@ export async function nodeCardAt(address: string, signal?: AbortSignal): Promise
   throw addressInvalid(say`The node at ${parsed.origin} does not match this address.`);
 }
 
-/** Returns undefined if the authority in `pkgHome` is no part of a node. */
+/** Reads our own node's card. Returns undefined if the authority in `pkgHome` is not part of a node. */
 export function authorityNodeCard(pkgHome: string): Promise<NodeCard | undefined> {
   return jsonIn(join(pkgHome, 'node-card.json'), nodeCardSchema);
 }

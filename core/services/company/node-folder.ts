@@ -1,4 +1,8 @@
-/** Defines a node's folder. It is a company's folder with more homes, and `node.json` marks it as complete. */
+/**
+ * Defines the layout and settings of a node's folder. A node runs all services of one company, with one process for each role: the front
+ * (which serves the public port), the validators, the authority (key service) and the storage nodes. Each service has its own home in the
+ * folder, and the settings file `node.json` marks the folder as complete.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -14,12 +18,15 @@ export const FORMER_PLACES_MAX = 7;
 export const nodeSettingsSchema = z.strictObject({
   version: z.literal(1),
   place: nodePlaceSchema,
-  /** Where members with an older network file look for the node, newest first. */
+  /** The node's previous addresses, newest first. Members with an older network file still connect to them. */
   formerPlaces: z.array(nodePlaceSchema).max(FORMER_PLACES_MAX),
   /** The name of each storage node's home, in the order of the card. */
   storage: z.array(z.string().regex(/^proxy-\d+$/)),
   card: nodeCardSchema,
-  /** Set by `node up --found`. The folder's first validators then share the node's port and its ledger. */
+  /**
+   * Set for a *founded* node, which created its own network with `node up --found`.
+   * The network's original validators then share the node's port and its ledger.
+   */
   founded: z
     .strictObject({
       /** The port of 127.0.0.1 at which the front serves the node's own processes. */
@@ -40,7 +47,10 @@ export type RoleName = (typeof roleNames)[number];
 export const endpointHome = 'validators/validator-1';
 export const validatorHomes = Array.from({ length: nodeValidatorsMax }, (_, position) => `validators/validator-${position + 1}`);
 
-/** Tells the validators of a founded node, which cannot see `node.json` under systemd, whether the company is alone. */
+/**
+ * This file records whether a founded node is its network's only company.
+ * The validators need it, because they cannot read `node.json` under systemd.
+ */
 export const foundedFile = 'validators/founded.json';
 const foundedSchema = z.object({ isAlone: z.boolean() });
 
@@ -57,7 +67,7 @@ export function isNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
 }
 
-/** @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED` */
+/** Reads the node's settings. @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED` */
 export async function readNode(home: string): Promise<NodeSettings> {
   const settings = await jsonIn(join(home, 'node.json'), nodeSettingsSchema);
   if (settings !== undefined) return settings;

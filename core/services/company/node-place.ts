@@ -1,4 +1,7 @@
-/** Where a node is reached, and where it listens. */
+/**
+ * Defines and validates the network settings of a company's node: its public host name and ports, the local address on which it listens,
+ * and how it provides TLS.
+ */
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
@@ -7,7 +10,7 @@ import { bareHost, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { placeOf } from '../hosting/service-place.ts';
 
-/** Both lie above the ports of `network create`, which stay open in a founder's folder. */
+/** Both ports are above those that `network create` uses, because those stay open if the network's folder later becomes a node. */
 export const defaultPorts = { port: 17_800, validatorPort: 17_801 };
 export const LOOPBACK = '127.0.0.1';
 
@@ -23,7 +26,7 @@ export const nodePlaceSchema = z.strictObject({
   listen: z.strictObject({ host: z.string().max(255), port }).optional(),
   /** The IP address of a reverse proxy, which presents its own certificate to members. */
   reverseProxy: z.string().max(45).optional(),
-  /** A certificate that members trust without a pin. */
+  /** A TLS certificate that members' computers already trust, so they need not pin the node's own root certificate. */
   tls: z.strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) }).optional(),
 });
 export type NodePlace = z.infer<typeof nodePlaceSchema>;
@@ -52,7 +55,7 @@ export function isPinned({ host, tls, reverseProxy }: NodePlace): boolean {
   return host !== undefined && tls === undefined && reverseProxy === undefined;
 }
 
-/** @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_CERTIFICATE_UNUSABLE` */
+/** Throws if the settings are invalid or inconsistent. @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_CERTIFICATE_UNUSABLE` */
 export function checkPlace(place: NodePlace): void {
   const { host, tls, listen, reverseProxy, validatorPort } = place;
   const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };

@@ -20,7 +20,7 @@ const operatorSchema = z.strictObject({
   version: z.literal(1),
   /** The Ed25519 key that signs the network file. */
   networkKey: hexOfLength(32),
-  /** The Ed25519 key that signs the operator's requests to the PKG. */
+  /** The Ed25519 key that signs the operator's requests to the key service (PKG). */
   decisionKey: hexOfLength(32),
   /** The secp256k1 key of the treasury account, which also deploys the contracts. */
   treasuryKey: hexOfLength(32),
@@ -29,7 +29,7 @@ const operatorDocument = singleDocument('operator', operatorSchema);
 
 export type OperatorKeys = z.infer<typeof operatorSchema>;
 
-/** Loads the operator's keys. The first call generates and seals them. */
+/** Loads the operator's keys. The first call generates them, and stores them encrypted. */
 export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> {
   const documents = homeDocuments(store);
   const known = await documents.load(operatorDocument);
@@ -53,6 +53,6 @@ export async function inOperatorHome<Result>(home: string, lock: DocumentLock, w
 /** Loads the keys without locking the home, so that other commands can use it meanwhile. */
 export async function readOperatorKeys(home: string, lock: DocumentLock): Promise<OperatorKeys> {
   const known = await withDocuments(HomeStore.openToRead(join(home, 'operator'), lock), (documents) => documents.load(operatorDocument));
-  // An interrupted creation has left no keys, and making them needs the lock.
+  // If the home's creation was interrupted, there are no keys yet, and generating them needs the lock.
   return known ?? inOperatorHome(home, lock, openOperatorKeys);
 }

@@ -1,5 +1,5 @@
 /**
- * Connects an operator to the operator's own authority.
+ * Connects an operator's program to its own company's authority, the service that admits members and signs the companies' joint decisions.
  * Through this connection, the operator decides on proposals and proposes contract calls.
  */
 

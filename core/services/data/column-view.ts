@@ -1,4 +1,7 @@
-/** Converts dataset columns to the `ColumnView` form that windows receive. */
+/**
+ * Converts a dataset's columns to `ColumnView`, the form in which the desktop app's windows receive them, and shortens long texts for
+ * display.
+ */
 
 import type { Column as TableColumn } from '../../dataset/table/table.ts';
 import { type ColumnView, scaleMax, titleLengthMax, unitLengthMax } from '../../operations/datasets.ts';

@@ -1,5 +1,6 @@
 /**
- * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, and the schemas of their arguments.
+ * In the desktop app, the vault (the process that holds a profile's keys) passes file work to a separate data process. This file lists the
+ * methods that it may call for datasets in the older format, version 1 (`FirstDatasets`), with the schemas of their arguments.
  * Invariant: both processes parse the arguments. In the vault, parsing strips extra fields, such as secret keys.
  * In the data process, parsing rejects malformed paths and ids before any file is touched.
  */
@@ -52,7 +53,7 @@ export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0)
 
 /** The schema of a vault's first request. The request asks the data process to clean up the files that a crash left in the vault's home. */
 export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id) });
-/** The schema of a vault's call to one method in `fileWork`. {@link givenTo} validates the method's arguments. */
+/** The schema of a vault's call to one method in `fileWork`. {@link parseFileWorkArgs} validates the method's arguments. */
 export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),
@@ -65,7 +66,7 @@ export function givenTo(name: FileWorkName, given: readonly unknown[]): unknown[
   return z.tuple(fileWork[name].takes as unknown as [z.ZodType]).parse(given);
 }
 
-/** Returns the names of the folders that a call opens. `given` must be valid. */
+/** Returns the names of the folders that a call opens. The arguments must already be validated. */
 export function foldersOf(name: FileWorkName, given: readonly unknown[]): string[] {
   return [Reflect.apply(fileWork[name].opens, undefined, given)];
 }

@@ -1,6 +1,6 @@
 /**
- * Runs, in the data process, the file operations that vaults request. table-work.ts and file-work.ts list these operations.
- * Each operation validates its arguments, reports its progress and can be cancelled.
+ * Runs file operations in the desktop app's data process, on behalf of the vaults, the processes that each hold one profile's keys.
+ * table-work.ts and file-work.ts list these operations. Each operation validates its arguments, reports its progress and can be cancelled.
  * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
  */
 
@@ -93,7 +93,7 @@ export class FileWorker {
     return place === undefined ? begin() : this.#withMutex(`${home} ${place}`, begin);
   }
 
-  /** Runs `perform` after all earlier operations with the same `place` have ended. `place` identifies the data that is written. */
+  /** Runs `perform` after all earlier operations with the same `dataId` have ended. `dataId` identifies the data that is written. */
   #withMutex<Result>(place: string, perform: () => Promise<Result>): Promise<Result> {
     const result = (this.#mutexes.get(place) ?? Promise.resolve()).then(perform);
     const ended = result.then(

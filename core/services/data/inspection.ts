@@ -1,4 +1,7 @@
-/** Describes a file's content for the import screen. */
+/**
+ * Builds what the app's import screen shows about a file before it is imported: the detected columns with their statistics, some preview
+ * rows, and the questions that the user must answer.
+ */
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -131,7 +134,10 @@ function rowView({ line, cells }: PreviewRow) {
   return { line, cells: cells.map(({ text, kind }) => ({ text: clipped(text), kind })) };
 }
 
-/** The sentence about a rounded column names the column, its decimal places and the value that loses the most. */
+/**
+ * Returns whether rounding a column loses only a little precision.
+ * Takes the values of the rounding warning: the column, its decimal places, and the value that loses the most.
+ */
 function isFine([, decimals, example]: readonly unknown[]): boolean {
   return isFineRounding(Number(decimals), [Number((example as { decimal: string }).decimal)]);
 }

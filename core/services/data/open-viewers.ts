@@ -1,4 +1,7 @@
-/** Keeps the most recently viewed tables open between calls, because opening one reads most of its file. */
+/**
+ * Caches open tables for the app's data viewer.
+ * The most recently viewed tables stay open between calls, because opening a table reads most of its file.
+ */
 import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
 import { forgetSummaries } from '../../adapters/viewer/summaries.ts';
 import type { Viewer } from '../../adapters/viewer/viewer.ts';

@@ -1,6 +1,7 @@
 /**
- * Continues the proofs of datasets' readings while the app is locked (docs/spec/app.md).
- * A proof needs only the dataset's seed and the key of its folder. It does not need the profile's keys, which are unavailable in a locked app.
+ * Keeps computing the zero-knowledge proofs of datasets' readings while the desktop app is locked (docs/spec/app.md).
+ * Locking stops the vault, the process that holds a profile's keys, so the vault first passes its unfinished proofs to this module in the
+ * data process. A proof needs only the dataset's seed and the key of its folder, not the profile's keys.
  */
 
 import { z } from 'zod';

@@ -1,4 +1,7 @@
-/** Checks a buyer's sample files against a draft request. Each file is read once. */
+/**
+ * Lets a buyer try out a draft request before publishing it, by checking whether the buyer's own sample files meet its conditions.
+ * The files' columns are cached, so editing the request does not read a file again.
+ */
 import { stat } from 'node:fs/promises';
 import { inspectTable } from '../../adapters/import/inspect.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -26,7 +29,7 @@ export function sampleTrials(filesMax: number): (file: string, words: Requiremen
   };
 }
 
-/** Reads the columns of a sample file, with their facts. @throws AppError `SAMPLE_TOO_LARGE`, and the errors of an import */
+/** Reads the columns of a sample file, with their statistics. @throws AppError `SAMPLE_TOO_LARGE`, and the errors of an import */
 export async function readSample(file: string): Promise<KnownColumn[]> {
   const reading = await inspectTable(file, {}, { zone: '+00:00' });
   if (reading.rows * Math.max(reading.columns.length, reading.series.length) <= CELLS_MAX) return sampleColumns(await tableOf(reading));

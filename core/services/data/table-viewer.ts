@@ -1,4 +1,7 @@
-/** Opens a dataset or received data of either version for the viewer. */
+/**
+ * Opens a member's own dataset, or data that the member has received, for the app's data viewer.
+ * Supports both the current table format and the older version 1.
+ */
 import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
 import { holdsTable, openCells, readTableDocument } from '../../adapters/datasets/table-folder.ts';
 import { tableSubject } from '../../adapters/viewer/tables.ts';
@@ -6,7 +9,10 @@ import { Viewer } from '../../adapters/viewer/viewer.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
 import { openFirstBlocks } from '../../version-1/index.ts';
 
-/** A block holds cells of one column. Scrolling through rows asks for the same blocks many times. */
+/**
+ * How many blocks are cached.
+ * A block holds consecutive cells of one column, and scrolling through rows asks for the same blocks many times.
+ */
 const BLOCKS_MAX = 64;
 
 export interface TableViewer {

@@ -1,6 +1,7 @@
 /**
- * Lists the asynchronous methods of `TableDatasets` that a vault calls in the data process. As in file-work.ts, both processes validate
- * the arguments.
+ * In the desktop app, the vault (the process that holds a profile's keys) passes work on datasets to a separate data process. This file
+ * lists the asynchronous methods of `TableDatasets` that it may call, with the schemas of their arguments. Both processes validate the
+ * arguments. The schemas also determine which encrypted folders a call opens, so the data process gets only those folders' keys.
  */
 
 import { z } from 'zod';
@@ -26,7 +27,7 @@ import { sealedForSchema } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
-/** 32 bytes that name no folder to read. */
+/** A 32-byte value for which the data process gets no folder key, unlike `id` below. */
 const hash = hexOfLength(32);
 /** An argument with this schema, with `facts` or with `offerIdText` names a folder. The data process gets that folder's key. */
 const id = hexOfLength(32);
@@ -158,7 +159,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   exportDeliveries: { takes: [offerIds, feedStretch, exportFile] },
 };
 
-/** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */
+/** The schema of a vault's call to one method in `tableWork`. {@link parseTableWorkArgs} validates the method's arguments. */
 export const tableWorkShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(tableWork) as [TableWorkName, ...TableWorkName[]]),
@@ -171,7 +172,7 @@ export function givenToTable(name: TableWorkName, given: readonly unknown[]): un
   return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(given);
 }
 
-/** Returns the names of the folders that a call opens. `given` must be valid. */
+/** Returns the names of the folders that a call opens. The arguments must already be validated. */
 export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): string[] {
   return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
     if (shape === offerIdText) return [folderName.received(given[place] as string)];

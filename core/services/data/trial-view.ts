@@ -1,4 +1,7 @@
-/** Builds the view of a dry run. A dry run checks locally whether a table meets the conditions of a request. */
+/**
+ * Converts the result of a dry run for display. A dry run checks locally whether a table meets the conditions of a request.
+ * Each slot is one column that the request asks for, and its claims are the conditions on that column.
+ */
 
 import type { Column } from '../../dataset/table/table.ts';
 import type { DryRunView } from '../../operations/requests.ts';
@@ -11,7 +14,8 @@ export function trialView(slots: readonly TriedSlot[], columns: readonly Column[
     slots: slots.map(({ position, fits, doubt, claims }) => ({
       column: position,
       fits,
-      // The screen warns about a request with a misread unit above the dry run.
+      // Report a doubt only for a column that fits.
+      // If the request has a misread unit, the screen already shows a warning above the dry run.
       doubt: fits ? doubt : null,
       claims: claims.map(({ holds, found, own }) => ({
         holds,

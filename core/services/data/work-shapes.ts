@@ -1,4 +1,7 @@
-/** Schemas that several kinds of work in the data process use. */
+/**
+ * Argument schemas that are shared by the calls to the desktop app's data process, which does the heavy work on dataset files (see
+ * table-work.ts and file-work.ts).
+ */
 
 import { z } from 'zod';
 import type { FolderKeys } from '../../adapters/datasets/home-folders.ts';

@@ -1,4 +1,6 @@
-/** Deploys the contracts of a new network, and signs the network's first network file. */
+/**
+ * Deploys the contracts of a new network, and signs its first network file, which lists the network's services and contracts for members.
+ */
 
 import { existsSync } from 'node:fs';
 import { copyFile, link, mkdir } from 'node:fs/promises';

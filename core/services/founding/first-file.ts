@@ -1,4 +1,8 @@
-/** The last steps of a founding: the founders sign the first network file, and join the network. */
+/**
+ * The last steps when companies found a network together.
+ * The proposing company has every founder sign the first network file, which lists the network's services and contracts, and records its
+ * hash on the chain. It can then wait until each founder's authority service has joined the network.
+ */
 import { Wallet } from 'ethers';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';

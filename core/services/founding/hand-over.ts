@@ -1,4 +1,8 @@
-/** Passes control from the operator's keys to the contract `Authorities`, which then controls the validators, treasury and network file. */
+/**
+ * Implements the hand-over, in which the network's creator (the first operator) gives up sole control of the validators, the treasury of
+ * coins and the network file.
+ * Control passes to the contract `Authorities`, which acts only with the signatures of a majority of the companies that run the network.
+ */
 
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';

@@ -1,4 +1,4 @@
-/** What every new chain starts with. */
+/** Defines what every new blockchain starts with: the treasury's balance, a random chain id, and the genesis document. */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -8,7 +8,7 @@ import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
 /** The treasury's starting balance if the network has a chain of its own: a billion coins. */
 export const TREASURY_WEI = 10n ** 27n;
 
-/** Picks from the upper half of the id range, to avoid the small ids of public chains. */
+/** Returns a random chain id from the upper half of the allowed range, to avoid the small ids of public chains. */
 export function randomChainId(random: Random): number {
   const drawn = new DataView(random.bytes(4).buffer).getUint32(0);
   return (chainIdMax + 1) / 2 + (drawn >>> 1);

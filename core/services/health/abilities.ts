@@ -1,4 +1,8 @@
-/** Pure rules that say what each service of a network can do now, and why not (docs/spec/network-health.md). */
+/**
+ * Turns a survey of a network's services (survey.ts) into an *ability* for each validator, chain endpoint, authority and storage node: able
+ * to work, unable, or unknown, with the problem that explains it (docs/spec/network-health.md).
+ * The rules do no input or output. "Node" alone means all services of one company, which members reach through one port.
+ */
 import { signatureWindowMs } from '../../adapters/http/request-signature.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { lagMax } from '../../ledger/limits.ts';
@@ -17,26 +21,32 @@ export interface Endpoint {
   /** The key of the validator behind the endpoint. */
   readonly key: Hex;
   readonly height: number;
-  /** Only nodes are asked for it. */
+  /** The endpoint's version of Vouchsafe. Only endpoints that belong to a company's node are asked for it. */
   readonly release: string | null;
 }
 
-/** The maps hold only the services that answered. */
+/** The responses of a network's services to one health check. The maps contain only the services that responded. */
 export interface ServiceSurvey {
-  /** Whether an authority has its share, by its account. */
+  /** Whether each authority has its share of the master secret, keyed by its account. */
   readonly authorities: ReadonlyMap<Hex, boolean>;
   /** The chain endpoints, by URL. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
-  /** The storage nodes of the newest market, by signing key. A release without copies has null. */
+  /**
+   * The replication status of the newest market's storage nodes, keyed by signing key.
+   * Null if a storage node's release does not replicate files.
+   */
   readonly storage: ReadonlyMap<Hex, CopyStatus | null>;
-  /** The authorities and storage nodes, by URL. Older releases are missing. */
+  /** The readiness reports of authorities and storage nodes, keyed by URL. Older releases send none. */
   readonly readiness: ReadonlyMap<string, Readiness>;
-  /** Empty if no validator answers. */
+  /** The validators, by consensus group. Empty if no validator responds. */
   readonly groups: readonly (readonly SurveyedValidator[])[];
   readonly waitingMs: number | null;
-  /** Set if a listed node asks. `reachedBy` says which authorities could connect to it, by account. Older releases are missing. */
+  /**
+   * Set if the survey is run by a node that the network file lists.
+   * `reachedBy` says, by account, which other authorities could connect to that node. Authorities with older releases are missing from it.
+   */
   readonly own?: { readonly account: Hex; readonly reachedBy: ReadonlyMap<Hex, boolean> } | undefined;
-  /** Set if the network's only node asks. */
+  /** Whether other computers have reached our node. Set only if the survey is run by the network's only node. */
   readonly reach?: OutsideReach | undefined;
 }
 
@@ -46,7 +56,10 @@ interface Ability {
 }
 
 export interface Service extends Ability {
-  /** The key of a validator, also for its endpoint, the account of an authority, or the signing key of a storage node. */
+  /**
+   * Identifies the service: the validator's key for a validator or its endpoint, the account for an authority, or the signing key for a
+   * storage node.
+   */
   readonly key: Hex | null;
   readonly company: Finding['company'];
 }
@@ -64,14 +77,15 @@ const unable = (problem: Problem | null): Ability => ({ ability: 'unable', probl
 
 export type ListedAuthority = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
 
-/** A network file without authorities has the PKG as its only one. */
+/** Lists the network's authorities. If the network file lists none, its single key service (PKG) is the only authority. */
 export function authoritiesOf({ name, pkg, authorities }: Network): readonly ListedAuthority[] {
   return authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
 }
 
 export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities {
   const reported = reportedAbilities(network, survey);
-  // A lone node surveys itself over loopback, which says nothing about its port.
+  // Skip the check of ports if the network has only one node.
+  // That node surveys itself over loopback, which says nothing about its public port.
   if (loneNodeOf(network) !== undefined) return reported;
   const faults = new Map<Service['company'], ReachFault | null>();
   for (const node of network.nodes ?? []) faults.set(node.name, reachOf(node, network, survey, reported));
@@ -80,7 +94,7 @@ export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities 
     if (!fault || (fault.kind === 'unconfirmed' && service.ability !== 'able')) return service;
     return { ...service, ...(fault.kind === 'closed' ? unable : unknown)(fault.problem) };
   };
-  // A validator votes behind a closed port, but its report does not get through.
+  // If a node's port is closed, its validators still vote, but their reports cannot be fetched. Name the port as the cause.
   const withCause = (validator: Service): Service => {
     const fault = faults.get(validator.company);
     const isSilenced = fault && fault.kind !== 'unconfirmed' && validator.problem === problems.unreported;
@@ -98,7 +112,7 @@ function reachOf(node: NetworkNode, network: Network, survey: ServiceSurvey, rep
   const { groups, endpoints, authorities, storage } = reported;
   const isOfNode = ({ company }: Service) => company === node.name;
   const behindPort = [...endpoints, ...authorities, ...storage].filter(isOfNode);
-  // A node that joins or leaves may be listed with its validators alone.
+  // A node that is joining or leaving may have only its validators listed, so there is nothing to check behind its port.
   if (behindPort.length === 0) return null;
   const seen = {
     url: node.url,
@@ -116,7 +130,10 @@ function reachOf(node: NetworkNode, network: Network, survey: ServiceSurvey, rep
   return reachOfOwn(seen, attempts);
 }
 
-/** An older release makes no attempt on request, but its storage nodes read the others' inventories every few seconds. */
+/**
+ * Infers whether the company `reader` can connect to the company `source`, or returns undefined if that is unclear. An older release cannot
+ * be asked to test the connection, but its storage nodes read the other storage nodes' inventories every few seconds.
+ */
 function hasCopied(reader: string, source: string, { serial }: Network, survey: ServiceSurvey, storage: readonly Service[]) {
   const readers = storage.filter(({ company }) => company === reader);
   const sources = storage.filter(({ company }) => company === source);
@@ -130,9 +147,10 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   const { nodes = [] } = network;
   const listed = authoritiesOf(network);
   const companyWith = (has: (node: NetworkNode) => boolean) => nodes.find(has)?.name ?? null;
-  // A founded node also runs the first validators, which its card does not list.
+  // If there is only one company, all validators are its own.
+  // That includes the network's original validators, which its node's entry does not list.
   const soleCompany = listed.length === 1 ? companyWith(({ account }) => account === listed[0]?.account) : null;
-  // Each company has one authority, so their median gives each company one voice.
+  // The reference time is the median of the authorities' clocks. Each company has one authority, so each counts once.
   const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
   const groups = survey.groups.map((group) =>
     group.map((validator) => {
@@ -167,7 +185,8 @@ export function validatorAbility({ state, blocker, isConfirmed, clockSkewSeconds
   if (blocker?.code === 'clock') return unable(clock ?? { ...blocker, code: 'clock' });
   if (blocker !== null) return (state === 'running' ? unknown : unable)({ ...blocker, code: 'cannot-vote' });
   if (state !== 'running') return unable(problems.validatorOffline);
-  // Of two slightly different clocks, the slower one refuses the other's blocks. The outcome depends on who leads.
+  // If two clocks differ slightly, the validator with the slower clock refuses the other's blocks.
+  // Whether that matters depends on the current leader, so the ability is unknown.
   if (clock !== null) return unknown(clock);
   return isConfirmed ? able : unknown(isOfNode ? problems.unreported : problems.validatorUnreported);
 }
@@ -181,7 +200,10 @@ function endpointAbility(url: string, { endpoints, groups }: ServiceSurvey, isOf
   return isBehind || validator?.state === 'alone' ? unable(null) : able;
 }
 
-/** `isCutOff`: the authority of a node reads the chain only through its own endpoint, and that does not work. */
+/**
+ * Rates an authority. `isCutOff` means that the chain endpoint of its own node does not work.
+ * A node's authority reads the chain only through that endpoint.
+ */
 function authorityAbility(
   hasShare: boolean | undefined,
   readiness: Readiness | undefined,
@@ -200,7 +222,7 @@ function storageAbility(url: string, answers: boolean, readiness: Readiness | un
   return clockAbility(readiness, commonMs);
 }
 
-/** A service refuses every signed request whose time is too far from its clock. */
+/** Rates a service by its clock, because a service refuses every signed request whose time is too far from its own. */
 function clockAbility(readiness: Readiness | undefined, commonMs: number | undefined): Ability {
   if (readiness === undefined) return unknown(problems.unreported);
   const skewMs = readiness.nowMs - (commonMs ?? readiness.nowMs);

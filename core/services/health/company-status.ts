@@ -1,4 +1,7 @@
-/** Sorts a survey of the services by company. */
+/**
+ * Summarises a health survey of the network's services for each company that runs the network: whether it is working, impaired, joining or
+ * offline, with its problems and figures such as its running validators.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { CompanyStatus } from '../../operations/node-status.ts';
 import type { Network, NetworkNode } from '../../sharing/network-file.ts';
@@ -38,10 +41,10 @@ function figuresOf(node: NetworkNode, { groups, storage }: Abilities, survey: Se
     const own = services.filter(({ company }) => company === node.name);
     return { running: own.filter(mayWork).length, all: own.length };
   };
-  // A storage node has counted nothing before its first round.
+  // Ignore storage nodes that have not finished their first round of replication, because they have counted nothing yet.
   const copies = node.storage.flatMap((key) => survey.storage.get(key) ?? []).filter(({ serial }) => serial > 0);
   const missingCopies = Math.max(0, ...copies.map(({ missing, damaged }) => missing + damaged));
-  // It may also lack what it could not ask a working storage node about.
+  // The count of missing copies is complete only if the company's storage nodes could read the inventory of every working storage node.
   const isComplete = copies.every(({ unread }) => !storage.filter(mayWork).some(({ key }) => unread.includes(key as Hex)));
   return {
     release: endpoint?.release ?? null,

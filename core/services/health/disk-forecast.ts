@@ -1,4 +1,7 @@
-/** Estimates when a node's disk will be full. It watches the whole disk, because logs, backups and other programs fill it too. */
+/**
+ * Estimates from daily samples when the disk of a company's node will be full.
+ * It measures the whole disk, because logs, backups and other programs fill it too.
+ */
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -29,8 +32,9 @@ export async function diskForecastIn(folder: string, nowMs: number): Promise<Dis
 }
 
 /**
- * Medians ignore what happens once, such as a copy of the ledger, a clean-up or a jump of the clock.
- * The last days show a new pace early, and the last weeks show a weekly upload. The higher rate counts.
+ * Estimates the daily growth and the days until the disk is full.
+ * Medians ignore one-time events, such as a copy of the ledger, a clean-up or a clock jump.
+ * The daily median shows a new trend early, and the weekly median catches weekly uploads, so the higher of the two is used.
  */
 export function forecastOf(samples: readonly Sample[], freeBytes: number): DiskForecast {
   const byDays = medianGrowth(samples.slice(-WEEK_DAYS - 1));
@@ -50,7 +54,10 @@ function dailyGrowth(from: Sample, to: Sample): number {
   return (to.usedBytes - from.usedBytes) / Math.max(1, (to.atMs - from.atMs) / DAY_MS);
 }
 
-/** A damaged history counts as empty, and the next sample replaces it. Samples from the future come from a wrong clock. */
+/**
+ * Loads the recent samples. A damaged history counts as empty, and the next sample replaces it.
+ * Samples dated in the future come from a wrong clock, and are dropped.
+ */
 async function samplesIn(folder: string, nowMs: number): Promise<Sample[]> {
   const samples = (await intactJsonIn(join(folder, historyFile), sampleShape.array())) ?? [];
   return samples.filter(({ atMs }) => atMs <= nowMs && nowMs - atMs <= HISTORY_MS);

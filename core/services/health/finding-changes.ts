@@ -1,4 +1,8 @@
-/** Decides when a finding that came or went is announced. It counts checks instead of time, because the clock may be what is wrong. */
+/**
+ * A finding is a problem that the network's periodic health check has detected.
+ * This module decides when to notify the operator that a finding has appeared or is resolved, so that short or recurring problems do not
+ * cause a flood of messages. It counts checks instead of measuring time, because the clock itself may be wrong.
+ */
 import { z } from 'zod';
 import { english } from '../../base/sentence.ts';
 import type { Finding } from '../../operations/network-health.ts';
@@ -6,9 +10,12 @@ import { followsFromNoChain } from './verdict.ts';
 import type { HealthChange } from './webhook.ts';
 
 export const CHECK_MS = 30_000;
-/** A change must be seen this often in a row, so a restart is no news. */
+/** A change must be seen in this many consecutive checks, so that a restart causes no notification. */
 const LASTING_CHECKS = 3;
-/** A finding that returns within an hour must then stay away for half an hour. */
+/**
+ * A finding that returns within this many checks (an hour) is flapping.
+ * It then counts as resolved only after `SETTLING_CHECKS` (half an hour) without it.
+ */
 const RETURN_CHECKS = 120;
 const SETTLING_CHECKS = 60;
 
@@ -81,12 +88,18 @@ export class FindingChanges {
   }
 }
 
-/** The words are not compared, because they hold figures that keep changing. */
+/**
+ * Returns whether these findings are new, more numerous or of another severity than the announced ones.
+ * Their texts are not compared, because they contain figures that keep changing.
+ */
 function isNews(alike: readonly Finding[], known: Announced | undefined): boolean {
   return known === undefined || known.severity !== alike[0]?.severity || alike.length > known.count;
 }
 
-/** A company that stops answering has not mended its disk or its clock. A dead chain hides findings too. */
+/**
+ * Returns whether an outage merely hides an announced finding, which must then not count as resolved.
+ * For example, a company that stops responding has not repaired its disk. A stopped chain hides some findings too.
+ */
 function isHidden(known: Announced, findings: readonly Finding[]): boolean {
   if (hiddenByDeadChain.includes(known.code) && findings.some(({ code }) => code === 'no-blocks')) return true;
   return known.company !== null && !isOutage(known) && findings.some((finding) => finding.company === known.company && isOutage(finding));

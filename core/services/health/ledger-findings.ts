@@ -1,4 +1,6 @@
-/** Tells the operator about a ledger that is being upgraded, or that was damaged. */
+/**
+ * Produces health warnings (findings) for the operator if the ledger, the validators' database of blocks, is being upgraded or was damaged.
+ */
 import { join } from 'node:path';
 import { ledgerNotesIn } from '../../adapters/ledger/ledger-notes.ts';
 import { say } from '../../base/sentence.ts';
@@ -17,7 +19,7 @@ const damaged = (path: string): Problem => ({
   remedy: say`Check the disk. Delete that folder once the validators have caught up.`,
 });
 
-/** `folder` is that of a node or a network. */
+/** Returns the warnings for the node or network in `folder`. */
 export function ledgerFindings(folder: string): Finding[] {
   const notes = ledgerNotesIn(folder);
   const found = notes.damaged.map((path) => damaged(join(folder, path)));

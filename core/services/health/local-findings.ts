@@ -1,4 +1,7 @@
-/** Finds what only this computer knows: its blocked tasks, its disk and the state of its backups. */
+/**
+ * Collects the health problems (findings) that only this computer can see: background tasks that keep failing, ledger problems, a disk that
+ * is filling up, and missing or outdated backups.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
@@ -17,14 +20,17 @@ import { findingOf, problems } from './problems.ts';
 
 const relayedFile = 'node-findings.json';
 
-/** `folder` is that of a node, a company or a network. */
+/** Returns the local findings for the node, company or network in `folder`. */
 export async function localFindingsIn(folder: string, nowMs: number): Promise<Finding[]> {
   const tasks = isNode(folder) ? (await blockedTasksOf(folder)).flatMap((process) => process.tasks ?? []) : [];
   const disk = isNode(folder) ? await diskFindings(folder, nowMs) : [];
   return [...taskFindings(tasks, nowMs), ...ledgerFindings(folder), ...disk, ...(await backupFindings(folder, nowMs))];
 }
 
-/** A node's manager calls this, because a confined authority sees only its own home. */
+/**
+ * Copies the local findings into the home of the authority service, which reports the network's health.
+ * The node's manager process calls this, because a sandboxed authority can read only its own home.
+ */
 export async function relayLocalFindings(folder: string, nowMs: number): Promise<void> {
   await putJson(join(folder, 'pkg', relayedFile), await localFindingsIn(folder, nowMs));
   const reached = await reachedIn(join(folder, 'front'));
@@ -37,7 +43,10 @@ export async function findingsAtAuthority(home: string, nowMs: number): Promise<
   return relayed ?? backupFindings(existsSync(join(parent, 'operator')) ? parent : home, nowMs);
 }
 
-/** Tasks that fail for the same reason share one finding, which names the first. */
+/**
+ * Returns findings for the tasks that have been failing for some time.
+ * Tasks that fail for the same reason share one finding, which names the task that failed first.
+ */
 export function taskFindings(tasks: readonly BlockedTask[], nowMs: number): Finding[] {
   const lasting = tasks.filter((task) => hasLasted(task, nowMs)).sort((left, right) => right.sinceMs - left.sinceMs);
   return [...new Map(lasting.map((task) => [english(task.error.what), task])).values()].map(({ home, name, sinceMs, error }) =>
@@ -55,7 +64,7 @@ async function backupFindings(folder: string, nowMs: number): Promise<Finding[]>
     const { state } = await backupState(folder, nowMs);
     return state === 'current' ? [] : [findingOf(problems.backup[state], 'warning')];
   } catch (error) {
-    // A damaged schedule makes no backups.
+    // A damaged schedule makes no backups, so report the backup as overdue.
     if (!isAppError(error)) throw error;
     return [findingOf({ code: 'backup-overdue', ...error.sentences }, 'warning')];
   }

@@ -1,4 +1,7 @@
-/** Applies the rules to a new survey, and to what this computer knows. */
+/**
+ * The entry points of the network's health check. They survey all services (survey.ts), add the problems that only this computer can see
+ * (local-findings.ts), and evaluate both (verdict.ts).
+ */
 import { join } from 'node:path';
 import type { Clock } from '../../base/ports.ts';
 import type { NetworkHealth } from '../../operations/network-health.ts';

@@ -1,4 +1,7 @@
-/** The words of each finding, with its remedy. */
+/**
+ * The catalogue of problems that the network's health check can report to an operator, each with a code, a description and a remedy.
+ * A finding is such a problem together with its severity and the affected company.
+ */
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { unwritableRemedy } from '../../ledger/vote-blockers.ts';
 import type { Finding } from '../../operations/network-health.ts';

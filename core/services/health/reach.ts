@@ -1,6 +1,7 @@
 /**
- * Decides whether other computers can connect to a node's port for members (docs/spec/network-health.md). It is pure.
- * A node's calls to itself prove nothing: they pass no firewall, and many routers do not send them back.
+ * Decides whether other computers can connect to the port on which a company's node serves members (docs/spec/network-health.md).
+ * Only connections from other computers count, because a node's calls to itself pass no firewall, and many routers do not route them back.
+ * This module does no input or output.
  */
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { bareHost } from '../../base/hosts.ts';
@@ -9,7 +10,7 @@ import type { Network, NetworkNode } from '../../sharing/network-file.ts';
 import type { Reached } from './outside-reach.ts';
 import { type Problem, problems } from './problems.ts';
 
-/** A running member asks every few seconds. */
+/** A connection counts as recent for this long. A running member's program connects every few seconds. */
 const RECENT_MS = 15 * 60_000;
 
 /** A recent attempt of another computer to connect to our node. */
@@ -20,13 +21,16 @@ export interface Attempt {
 
 interface SeenNode {
   readonly url: string;
-  /** Whether any service behind its port has answered the computer that asks. */
+  /** Whether any service behind the node's port has responded to this computer. */
   readonly answers: boolean;
-  /** Validators also dial out, so they stay connected behind a firewall. */
+  /** Whether the node's validators run. They also open outgoing connections, so they stay connected behind a firewall. */
   readonly hasRunningValidators: boolean;
 }
 
-/** `unconfirmed` and `unseen` leave open whether members can use the node. */
+/**
+ * A problem with a node's port. With `closed`, connections to it have failed. With `unconfirmed`, no other company has tested it.
+ * With `unseen`, other companies reach it, but this computer does not. The last two leave open whether members can use the node.
+ */
 export interface ReachFault {
   readonly kind: 'closed' | 'unconfirmed' | 'unseen';
   readonly problem: Problem;
@@ -50,7 +54,7 @@ export function loneNodeOf({ nodes = [], authorities }: Network): NetworkNode | 
   return nodes.length === 1 && (authorities?.members.length ?? 1) === 1 ? nodes[0] : undefined;
 }
 
-/** A request to a former address says nothing about the present one. */
+/** Reports when another computer last reached the node at `url`. A connection to a former address does not count. */
 export function outsideReachOf(url: string, reached: Reached | undefined, nowMs: number): OutsideReach {
   if (loopbackHosts.includes(new URL(url).hostname)) return { state: 'local', lastAtMs: null };
   if (reached?.url !== url) return { state: 'never', lastAtMs: null };
@@ -61,7 +65,7 @@ export function notReached(url: string): Problem {
   return problems.notReached(...placeOf(url));
 }
 
-/** The port is a text, because the app would group the digits of a number. */
+/** Returns a URL's host and port for a message. The port is a string, because the app would format a number with thousands separators. */
 function placeOf(url: string): [host: string, port: string] {
   const { hostname, port, protocol } = new URL(url);
   return [bareHost(hostname), port || (protocol === 'https:' ? '443' : '80')];

@@ -1,4 +1,7 @@
-/** Asks every service of a network how it is doing. */
+/**
+ * Asks every service of a network (authorities, storage nodes and validators) for its status.
+ * The collected responses, called a survey, are the input of the health rules in verdict.ts.
+ */
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
@@ -20,7 +23,10 @@ import type { Reached } from './outside-reach.ts';
 import { loneNodeOf, outsideReachOf } from './reach.ts';
 import { PROBE_TIMEOUT_MS } from './readiness.ts';
 
-/** `ownAccount` names the company whose node asks, and `reached` is the record of that node's front. */
+/**
+ * Surveys all services in parallel.
+ * `ownAccount` identifies the company that runs the survey, and `reached` records when another computer last connected to its node.
+ */
 export async function surveyServices(
   network: Network,
   clock: Clock,
@@ -50,7 +56,7 @@ async function surveyOwnReach(network: Network, account: Hex | undefined): Promi
     const request = { method: 'GET', path: reachPath(account), signal };
     return [card.account, (await authorityConnection(card, network).requestJson(request, reachSchema)).isReached];
   };
-  // Behind a firewall, each of them waits for its own timeout first.
+  // Allow extra time, because if a firewall blocks our port, each company responds only after its own probe has timed out.
   return { account, reachedBy: await responsesOf(others, ask, timeoutMs + PROBE_TIMEOUT_MS) };
 }
 
@@ -59,7 +65,8 @@ async function surveyStorage(network: Network, clock: Clock): Promise<Pick<Servi
     proxy.signingKey,
     await proxyClient(network, proxy).copyStatus(signal),
   ]);
-  // A storage node may wait for its bucket or its chain. Each is asked separately, so a quick one does not shorten the others' time.
+  // A storage node may be slow because it waits for its bucket or for the chain.
+  // Ask each one separately, so that a quick response does not shorten the time allowed for the others.
   const responding = network.proxies.filter(({ signingKey }) => storage.has(signingKey));
   const reports = await Promise.all(responding.map((proxy) => readinessOf([proxy], network, clock)));
   return { storage, readiness: new Map(reports.flatMap((report) => [...report])) };

@@ -1,4 +1,7 @@
-/** Answers "Can we switch off now?". Only services that report that they can work count, so an unknown state never gives a yes. */
+/**
+ * Advises an operator whether the company's node can be switched off, temporarily or permanently, without stopping the network or losing
+ * files. Only services that report that they can work are counted, so an unknown state never leads to a yes.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
@@ -10,7 +13,7 @@ import { abilitiesOf, type Service, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
 import { loneNodeOf } from './reach.ts';
 
-/** After a node is gone for good, its files must survive one more failure. */
+/** How many other storage nodes must hold a node's files before it is switched off permanently. The files must survive one more failure. */
 const LASTING_COPIES = 2;
 
 /** The keys of the services that would stop. */
@@ -36,7 +39,7 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   const hasDuties = [...abilities.groups.flat(), ...abilities.authorities, ...abilities.storage].some(isOwn);
 
   const refusals = shortages(spareOf(network, abilities, mayRemain));
-  // The others' trading does not depend on a company that has left.
+  // Skip this check if our company has left the network, because trading then does not depend on it.
   if (hasDuties && refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
     refusals.push(
       say`It is unknown whether the others can work without you. Ask them to update their nodes and to check their clocks and disks.`,

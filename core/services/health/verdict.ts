@@ -1,4 +1,8 @@
-/** The one set of rules behind `node status`, the Overview, the metrics and the webhook (docs/spec/network-health.md). It is pure. */
+/**
+ * Evaluates a survey of a network's services: whether members can trade, how many more failures the network tolerates, and which problems
+ * (findings) the operator should see (docs/spec/network-health.md).
+ * `node status`, the app's Overview, the metrics and the webhook all use these rules. They do no input or output.
+ */
 import { english } from '../../base/sentence.ts';
 import { type Finding, findingView, type NetworkHealth } from '../../operations/network-health.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -8,10 +12,10 @@ import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacit
 import { findingOf, problems } from './problems.ts';
 import { loneNodeOf, notReached } from './reach.ts';
 
-/** Without a chain endpoint, these findings would only hide their cause. */
+/** Findings that are omitted while no chain endpoint works, because they are only symptoms of that failure. */
 export const followsFromNoChain: readonly Finding['code'][] = ['no-majority', 'no-storage', 'chain-unreadable', 'task-blocked'];
 
-/** `local` holds what only this computer knows. */
+/** Returns the network's health. `local` adds the findings that only this computer can see, such as an overdue backup. */
 export function verdictOf(network: Network, survey: ServiceSurvey, local: readonly Finding[] = []): NetworkHealth {
   const abilities = abilitiesOf(network, survey);
   const certain = spareOf(network, abilities, works);
@@ -56,7 +60,10 @@ function shortages({ validators, endpoints, authorities, storage, catalogue }: S
     .map((problem) => findingOf(problem, 'critical'));
 }
 
-/** A node shows its tasks to its own operator, with their errors. */
+/**
+ * Reports blocked background tasks of services that run outside a company's node.
+ * A node already shows such tasks to its own operator, with their errors.
+ */
 function tasksOutsideNodes(network: Network, { readiness }: ServiceSurvey): Finding[] {
   const ofNodes = (network.nodes ?? []).flatMap(({ account, storage }) => [account, ...storage]);
   const authorities = authoritiesOf(network).filter(({ account }) => !ofNodes.includes(account));
@@ -66,7 +73,7 @@ function tasksOutsideNodes(network: Network, { readiness }: ServiceSurvey): Find
     .map(({ url }) => findingOf(problems.taskBlockedAt(url), 'warning'));
 }
 
-/** Names each problem of a company once. */
+/** Returns the services' problems as findings, with each problem listed only once for each company. */
 export function serviceFindings(abilities: Abilities): Finding[] {
   return [...Map.groupBy(everyService(abilities), ({ company }) => company)].flatMap(([company, services]) => {
     if (company !== null && services.every(({ ability, problem }) => ability === 'unable' && problem?.code === 'service-offline'))

@@ -1,4 +1,6 @@
-/** Builds the JSON that a webhook gets, in the form that its chat service accepts. */
+/**
+ * Builds the JSON body that posts health notifications to the user's webhook, in the format that the chat service behind the URL accepts.
+ */
 import { z } from 'zod';
 import { visibleLine } from '../../base/visible-text.ts';
 
@@ -35,7 +37,10 @@ export function lineOf({ time, kind, name, state, why, remedy }: PostedChange): 
   return `${time.slice(0, 16).replace('T', ' ')} UTC, ${state.toUpperCase()}${subject}: ${why} ${remedy ?? ''}`.trim();
 }
 
-/** Other members choose some names. In a chat, they must neither mention people nor disguise a link. */
+/**
+ * Sanitises and shortens a text for a chat.
+ * The text can contain names that other members chose, which must not be able to mention people or disguise a link.
+ */
 function plain(text: string, lengthMax: number): string {
   const safe = visibleLine(text)
     .replaceAll('<', '‹')

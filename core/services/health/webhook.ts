@@ -1,6 +1,7 @@
 /**
- * Posts changes of health to the user's webhook, in order and at least once (docs/spec/network-health.md).
- * The URL and the waiting changes are one sealed document. Posting never depends on saving it, because a full disk is worth a message.
+ * Posts health notifications (changes) to the user's webhook, in order and at least once (docs/spec/network-health.md).
+ * The URL and the queue of unsent changes are stored in one encrypted document.
+ * Posting continues even if that document cannot be saved, because the user must also hear about a full disk.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -16,9 +17,9 @@ import type { NextRun, Task } from '../scheduler/task.ts';
 import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
 
 export const WAITING_MAX = 100;
-/** Chat services take about one message a second. */
+/** The pause between two posts. Chat services accept about one message a second. */
 const PAUSE_MS = 2000;
-/** After this many failures in a row, the oldest change goes alone, because it may be the cause. */
+/** After this many consecutive failures, the oldest change is posted on its own, because its content may be the cause. */
 const FAILURES_BEFORE_SINGLE = 2;
 
 const storedShape = z.strictObject({ version: z.literal(1), url: z.string(), waiting: z.array(postedChange), dropped: z.int() });
@@ -31,7 +32,7 @@ interface WebhookPorts {
   readonly documents: Documents;
   readonly clock: Clock;
   readonly scheduler: Pick<Scheduler, 'add'>;
-  /** Says who posts, because several programs may share a channel. */
+  /** Returns the sender's name for each message, because several programs may share a channel. */
   readonly sender: () => string;
   readonly onFault: (error: unknown) => void;
 }
@@ -39,7 +40,7 @@ interface WebhookPorts {
 export class Webhook {
   readonly #ports: WebhookPorts;
   readonly #task: Task;
-  /** Guards `#stored` and its document. No post holds it, so a slow webhook delays no check of health. */
+  /** Guards `#stored` and its document. It is not held during a post, so a slow webhook does not delay the health checks. */
   readonly #mutex = createQueue();
   /** Undefined until the document is read. */
   #stored: Stored | null | undefined;
@@ -58,7 +59,7 @@ export class Webhook {
     return { host: stored && new URL(stored.url).host, waiting: stored?.waiting.length ?? 0, failure: this.#task.blockingError };
   }
 
-  /** @throws AppError `WEBHOOK_*` */
+  /** Sets, tests or removes the webhook. A new URL is saved only after a test message has succeeded. @throws AppError `WEBHOOK_*` */
   async change({ action, url = '' }: WebhookChange): Promise<WebhookView> {
     if (action !== 'remove') await this.#test(action === 'set' ? url.trim() : (await this.#load())?.url);
     if (action !== 'test') await this.#task.mutex(() => this.#replace(action === 'set' ? url.trim() : null));
@@ -67,7 +68,10 @@ export class Webhook {
     return this.view();
   }
 
-  /** Does nothing without a webhook. If too many changes wait, the oldest are dropped, and the next message says so. */
+  /**
+   * Queues changes for posting. Does nothing if no webhook is set.
+   * If the queue overflows, the oldest changes are dropped, and the next message says so.
+   */
   async post(changes: readonly HealthChange[]): Promise<void> {
     if (changes.length === 0 || (await this.#load()) === null) return;
     await this.#update((stored) => {
@@ -103,7 +107,10 @@ export class Webhook {
     return PAUSE_MS;
   }
 
-  /** Skips a change only if the webhook refuses it both before and after it has accepted a note about that. */
+  /**
+   * Posts one change. If the webhook refuses it, posts a note about that and tries again.
+   * The change is skipped only if the note is accepted and the change is refused a second time.
+   */
   async #sendOrSkip(url: string, change: PostedChange, signal: AbortSignal): Promise<void> {
     const isAccepted = () =>
       this.#send(url, [change], signal).then(
@@ -145,7 +152,7 @@ export class Webhook {
     });
   }
 
-  /** A new URL gets the changes that the old one refused. A damaged document is replaced. */
+  /** Stores a new URL, or removes the webhook if `url` is null. Unsent changes go to the new URL. A damaged document is replaced. */
   async #replace(url: string | null): Promise<void> {
     const { documents, onFault } = this.#ports;
     await this.#load().catch(onFault);

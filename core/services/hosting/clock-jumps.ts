@@ -1,4 +1,7 @@
-/** Shows and confirms the clock's jumps, for all homes in a folder. The app and `vouchsafe clock` share it. */
+/**
+ * If the computer's clock jumps far ahead, old data could be deleted too early, so the skipped days do not count until the user confirms
+ * the date. This module reports and confirms such jumps for all homes in a folder. The app and `vouchsafe clock` both use it.
+ */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ import { say } from '../../base/sentence.ts';
 
 export const CLOCK_POLL_MS = 60_000;
 
-/** The folders inside a profile, a network or a node that hold a home with a reading. */
+/** Matches the subfolders of a profile, network or node that can contain a home with its own clock record. */
 const innerHome = /^(?:delegate|validators|(?:validator|proxy)-[\d-]+)$/;
 
 async function watchedHomes(folder: string): Promise<string[]> {
@@ -21,19 +24,25 @@ async function watchedHomes(folder: string): Promise<string[]> {
   return homes;
 }
 
-/** Returns the longest unconfirmed jump in days, or 0. `onlySeen` leaves out homes that have not run since. */
+/** Returns the longest unconfirmed jump in days, or 0. `onlySeen` ignores homes whose program has not run since the jump. */
 export async function jumpedDaysIn(folder: string, { clock = systemClock, onlySeen = false } = {}): Promise<number> {
   const watches = (await watchedHomes(folder)).map((home) => new ClockWatch(home, clock));
   const jumpedMs = Math.max(0, ...watches.filter(({ hasSavedJump }) => hasSavedJump || !onlySeen).map((watch) => watch.jumpedMs()));
   return jumpedMs === 0 ? 0 : daysOf(jumpedMs);
 }
 
-/** Running programs notice it by themselves. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/**
+ * Confirms for all homes in `folder` that the current date is right. Running programs notice the confirmation by themselves.
+ * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
+ */
 export async function confirmClock(folder: string, clock = systemClock): Promise<void> {
   for (const home of await watchedHomes(folder)) await new ClockWatch(home, clock).confirm();
 }
 
-/** The step of a background task, which stays blocked until the clock is corrected or confirmed. @throws AppError `CLOCK_JUMPED` */
+/**
+ * Runs as a background task, and returns the delay until its next run. After a jump, it throws until the clock is corrected or confirmed.
+ * @throws AppError `CLOCK_JUMPED`
+ */
 export async function checkClock(watch: ClockWatch): Promise<number> {
   await watch.save();
   const jumpedMs = watch.jumpedMs();

@@ -1,4 +1,8 @@
-/** What authorities and storage nodes both refuse in a closed network (docs/spec/chain-access.md). */
+/**
+ * In a closed network, only members, services and auditors may read the chain (docs/spec/chain-access.md).
+ * This module has the checks that authorities and storage nodes share there: they refuse programs that are too old for a closed network,
+ * and members who were revoked long ago.
+ */
 import type { FastifyInstance } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { accessHeader } from '../../adapters/http/request-signature.ts';
@@ -6,7 +10,10 @@ import { AppError } from '../../base/app-error.ts';
 import { REVOKED_ACCESS_MS } from '../../sharing/chain-access.ts';
 import type { ChainEntity } from '../../sharing/chain-reader.ts';
 
-/** Older programs show no text from a chain node, so the services tell them to update. */
+/**
+ * Refuses signed requests from older programs with a message that asks the user to update.
+ * The services must do this, because those programs do not display error texts from a chain node.
+ */
 export function refuseOlderPrograms(app: FastifyInstance, isClosed: () => boolean): void {
   app.addHook('onRequest', async ({ headers }) => {
     if (headers.signature !== undefined && headers[accessHeader] === undefined && isClosed()) throw programOutdated();

@@ -1,4 +1,4 @@
-/** Keeps a home open for one piece of work. */
+/** Helpers that open a home for one piece of work, and close it afterwards even if the work fails. */
 import { readdirSync } from 'node:fs';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { lockFileName } from '../../adapters/home/home-lock.ts';
@@ -19,7 +19,10 @@ export async function withDocuments<Result>(opening: Promise<HomeStore>, work: (
   return closing(await opening, (store) => work(homeDocuments(store)));
 }
 
-/** Refuses an existing home, unless it has only the `unfinished` files, which an interrupted creation leaves behind. */
+/**
+ * Creates and opens a new home.
+ * Refuses an existing home, unless it contains only the `unfinished` files that an interrupted creation leaves behind.
+ */
 export async function openNewHome(home: string, lock: DocumentLock, unfinished: readonly string[]): Promise<HomeStore> {
   const isLeftOver = (name: string) => unfinished.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix);
   if ((await HomeStore.exists(home)) && !readdirSync(home).every(isLeftOver)) throw homeExists(home);

@@ -4,7 +4,7 @@ import { say } from '../../base/sentence.ts';
 import { defaultQuotas, type QuotaSettings } from '../../operations/unattended.ts';
 import { readServiceDescription, writeServiceDescription } from './service-description.ts';
 
-/** Returns the quotas that now hold. An empty `change` only reads them. @throws AppError `HOME_NOT_A_SERVICE` */
+/** Applies `change`, and returns the resulting quotas. An empty `change` only reads them. @throws AppError `HOME_NOT_A_SERVICE` */
 export async function changeQuotas(home: string, change: QuotaSettings): Promise<Required<QuotaSettings>> {
   const description = await readServiceDescription(home);
   if (description.service !== 'proxy')

@@ -1,7 +1,7 @@
 /**
- * Authenticates an HTTP request: checks the signature, marks the nonce as used, and applies the signer's rate limit.
- * For every request from a pseudonym, the service reads the pseudonym's key from the chain's final blocks.
- * A revocation therefore takes effect at once.
+ * Authenticates a signed HTTP request to an authority or storage node: checks the signature, marks the nonce as used, and applies the
+ * signer's rate limit. Members sign as a pseudonym, one of their accounts on the chain.
+ * The service reads the pseudonym's key from the chain's final blocks for every request, so a revocation takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import {
@@ -31,7 +31,7 @@ export interface EntityTerms {
   readonly revokedAllowed?: boolean;
   /** Set if the body has not been read yet. The route must then check the body later with {@link requireSignedBody}. */
   readonly bodyFollows?: boolean;
-  /** Set if the route releases a key or a fragment. The signer's enrolment, and all later reads, then come from a recent block. */
+  /** Set if the route releases a key or a fragment of one. The signer's enrolment, and all later reads, then come from a recent block. */
   readonly freshness?: Freshness | undefined;
 }
 
@@ -98,7 +98,7 @@ export class RequestAuthentication {
     );
     // The cast is needed because the compiler does not see the assignment in the callback.
     const signer = found as unknown as ChainEntity;
-    // The wait may send a transaction, so it follows the checks of the signature and the rate.
+    // Waiting for a recent block may send a transaction, so do it only after the signature and the rate limit have been checked.
     await terms.freshness?.recentBlock();
     const entity = terms.freshness === undefined ? signer : await chain.entity(signer.pseudonym);
     if (entity?.requestKey !== signer.requestKey) throw signatureInvalid();

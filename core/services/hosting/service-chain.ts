@@ -1,6 +1,7 @@
 /**
- * The chain as a storage node or an authority reads it (docs/spec/verified-reads.md, R4 and R9).
- * Both refusals here have the code `SERVICE_BUSY`. Members retry it and show its reason, while `CHAIN_UNREACHABLE` only shows as offline.
+ * Limits how long a storage node or an authority waits for the chain while it handles a request, either for a recent block or for its own
+ * chain index (docs/spec/verified-reads.md, rules R4 and R9). Both timeouts have the error code `SERVICE_BUSY`, because members' programs
+ * retry that error and show its reason, whereas `CHAIN_UNREACHABLE` would only appear as "offline".
  */
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../adapters/chain/index/indexed-chain-reader.ts';
@@ -8,15 +9,16 @@ import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
 
-/** A client waits ten seconds for a response, and the reason for a delay must reach it before. */
+/** Shorter than the client's timeout of ten seconds, so that the client still receives the reason for the delay. */
 const WAIT_MS = 8000;
 
 /**
- * A true but old state hides a refund, a revocation or a sale. Wait for a block first, and read the rights afterwards.
- * Only a verified chain has this. Both functions throw AppError `SERVICE_BUSY` or `CHAIN_*`.
+ * Waits for an up-to-date view of the chain.
+ * A correct but old state can hide a refund, a revocation or a sale, so wait for a block first, and check the requester's rights
+ * afterwards. Available only on a chain whose blocks this program verifies. Both functions throw AppError `SERVICE_BUSY` or `CHAIN_*`.
  */
 export interface Freshness {
-  /** Waits for a block of the last minute. Needed to release a key or a fragment. */
+  /** Waits for a block that is at most a minute old. Needed before releasing a key or a fragment of one. */
   readonly recentBlock: () => Promise<unknown>;
   /** Waits for a block that is made after this call. Needed to delete something that a new sale could require. */
   readonly newBlock: () => Promise<unknown>;
@@ -30,7 +32,10 @@ export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(
   return { recentBlock: () => waitFor(follower.fresh()), newBlock: () => waitFor(follower.freshFromNow()) };
 }
 
-/** Each request begins with its signer's enrolment. That lookup times out, so requests do not pile up while the index is built. */
+/**
+ * Returns a chain reader whose lookup of a signer's enrolment has a timeout.
+ * Each request begins with that lookup, so requests do not pile up while the index is being built.
+ */
 export function serviceChainReader(index: ChainIndex): ChainReader {
   const reader = indexedChainReader(index);
   return { ...reader, entity: (pseudonym) => inTime(reader.entity(pseudonym), stillReading) };

@@ -1,4 +1,7 @@
-/** Reads and writes `service.json`, which specifies the kind of a service and its listen address. */
+/**
+ * Reads and writes `service.json`, the configuration file in a service's home.
+ * It specifies the listen address and the kind of service: a validator, an authority (`pkg`, the key service) or a storage node (`proxy`).
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,9 +30,9 @@ const listen = z.strictObject({
     .optional(),
   front: z
     .strictObject({
-      /** The service's URLs on the members' port of its node. The first is the current one. */
+      /** The service's public URLs if it runs behind the shared port of a company's node. The first is the current one. */
       urls: z.array(serviceUrl).min(1).max(16).readonly(),
-      /** The port of 127.0.0.1 at which the service reaches the other roles of a founded node. */
+      /** The port of 127.0.0.1 at which the service reaches the node's other services, if the node was created with `node up --found`. */
       localPort: z.int().min(1).max(65535).optional(),
     })
     .optional(),

@@ -1,4 +1,7 @@
-/** The metrics that need the other companies' reports. They follow the rules of `node status`. */
+/**
+ * Defines the Prometheus metrics about the health of the whole network.
+ * They need a survey, in which all companies' services are asked for their status, and they follow the same rules as `node status`.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Gauge, type Registry } from '@prometheus-io/client';
@@ -33,22 +36,25 @@ export const healthGauges: readonly [string, string, (health: NetworkHealth) => 
   ],
 ];
 
-/** By the validator's key. */
+/** Whether each validator can vote, keyed by the validator's key. */
 export type ValidatorAbilities = ReadonlyMap<string, Service['ability']>;
 
-/** Lets all gauges of one page share a survey. */
+/** Caches the surveys during one request for the metrics page, so that all gauges share them. */
 export class Surveys {
   #health: Promise<NetworkHealth> | undefined;
   #validators: Promise<ValidatorAbilities> | undefined;
 
-  /** Only an authority in a network reports it. */
+  /** Returns the network's health if `service` is an authority that has joined a network, and otherwise undefined. */
   async health(home: string, service: Running): Promise<NetworkHealth | undefined> {
     if (service.name !== 'pkg' || !existsSync(join(home, networkFileName))) return undefined;
     this.#health ??= networkIn(home).then(({ network }) => healthAtAuthority(home, network, systemClock));
     return this.#health;
   }
 
-  /** The result is empty outside a node, because only a node's validators know whom to ask. */
+  /**
+   * Surveys the network's validators. The result is empty unless `home` is part of a company's node, because only then does a validator
+   * have the network file with their addresses.
+   */
   validators(home: string): Promise<ValidatorAbilities> {
     this.#validators ??= abilitiesIn(dirname(home));
     return this.#validators;
@@ -61,7 +67,7 @@ export class Surveys {
 }
 
 async function abilitiesIn(folder: string): Promise<ValidatorAbilities> {
-  // A founder's first validators lie beside the folder of the others.
+  // The network's original validators have their homes next to the folder `validators`, and the others inside it.
   const { networkFile } = await dutiesIn(basename(folder) === 'validators' ? folder : join(folder, 'validators'));
   if (networkFile === undefined) return new Map();
   const { groups } = await surveyNetwork(readNetworkFile(networkFile).network);

@@ -1,4 +1,7 @@
-/** Chooses the running validator whose ledger goes into a backup. */
+/**
+ * A network's backup contains only one copy of the ledger, the database of blocks.
+ * This module takes that copy from the running validator with the longest chain.
+ */
 import type { Running } from './service-home.ts';
 
 /** Copies the longest chain to a new folder. Returns false if no validator runs. */

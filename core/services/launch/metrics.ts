@@ -176,7 +176,10 @@ function connectedIn({ peers, groups }: OrderingStatus) {
   return groups.flat().filter((member) => peers.some(({ name, state }) => name === member && state === 'connected'));
 }
 
-/** A validator whose state is unknown is never spare, but it is no sign of a stopped chain either. */
+/**
+ * Returns how many more validators can fail, or -1 without a quorum.
+ * A validator in an unknown state does not count as spare, but does not count as failed either.
+ */
 function spareIn(status: OrderingStatus, surveyed: ValidatorAbilities): number {
   const following = [status.key, ...status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name)];
   const blocked = [status, ...status.colocated].filter(({ cannotVote }) => cannotVote !== null).map(({ key }) => key);
@@ -196,7 +199,9 @@ function addDiskForecast(registry: Registry, folder: string): void {
   });
 }
 
-/** A storage node's encrypted files are too many to visit for each page, so their size comes from its database. */
+/**
+ * Returns the size of a home. A storage node has too many encrypted files to scan for each request, so their size comes from its database.
+ */
 async function homeBytes({ localFileBytes }: Running, home: string): Promise<number> {
   return (await bytesIn(await realpath(home), 'ciphertexts')) + ((await localFileBytes?.()) ?? 0);
 }

@@ -1,6 +1,7 @@
 /**
- * Starts a service from its home folder. In that folder, `service.json` specifies the kind of service and the listen address.
- * `network.json` describes the network. A validator has `genesis.json` instead. The service's keys are stored in sealed documents.
+ * Starts a service from its home folder: a validator, an authority (the key service, or PKG) or a storage node (proxy).
+ * In that folder, `service.json` specifies the kind of service and the listen address.
+ * `network.json` describes the network, but a validator has `genesis.json` instead. The service's keys are stored in encrypted documents.
  */
 
 import { existsSync, realpathSync } from 'node:fs';
@@ -92,7 +93,10 @@ export async function startService(
   return startOpened(await HomeStore.open(home, lock), log, onFailure, systemWorld, colocated);
 }
 
-/** Only `node up` gives a validator its gate. */
+/**
+ * Refuses to start a validator on its own if it belongs to a node of a closed network.
+ * Only `node up` gives it the access check (`ChainGate`) that keeps outsiders from reading the chain.
+ */
 async function refuseInClosedNode(home: string): Promise<void> {
   const parent = dirname(realpathSync(home));
   const node = basename(parent) === 'validators' ? dirname(parent) : parent;
@@ -259,7 +263,7 @@ async function startWithoutNetwork(description: PkgOrProxy, context: ServiceCont
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
   const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: world.clock, random: systemRandom, log };
-  // A node's own validator has no chain before the founding or invitation is approved.
+  // Do not read through the node's own validator yet, because it has no chain until the founding or invitation is approved.
   const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
   const config = { ...description, ...ports, world, home, rpcUrl, listen: await listenAddress(description.listen, context) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
@@ -279,7 +283,7 @@ async function startInNetwork(description: PkgOrProxy, context: ServiceContext, 
   const { store, log, world } = context;
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
-  // An authority reads from its own validator, which asks for no token.
+  // Only a storage node needs access tokens for a closed chain. An authority reads from its own validator, which asks for none.
   const access = description.service === 'proxy' ? await proxyAccess(store) : undefined;
   const followed = new FollowedNetwork(home, await networkIn(home), { rpcUrl, access });
   const { network } = followed;

@@ -1,4 +1,8 @@
-/** Verifies that a block is final. It trusts only the genesis document and the checkpoint, so any node may supply the blocks. */
+/**
+ * Verifies that a block is final by checking the validators' signatures.
+ * It trusts only the genesis document and the checkpoint (a block that the network file names), so any node may supply the blocks.
+ * An epoch is a run of blocks with the same validators, and an anchor is a verified block from which verification continues.
+ */
 import type { BlockClient } from '../../adapters/chain/block-client.ts';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { loadVerifier } from '../../adapters/chain/load-verifier.ts';
@@ -35,7 +39,8 @@ export async function verifyBlock(
     const anchors = await anchorsOf(verifier, node, verifier.genesis(document));
     if (checkpoint !== undefined && !anchors.some((anchor) => anchor.hash === checkpoint.hash))
       throw new VerificationError(say`block ${checkpoint.height} does not match the checkpoint`);
-    // The height selects the validators. The block's own field would let an ended epoch sign at any height.
+    // Select the validators by the block's height.
+    // Trusting the epoch that the block itself names would let former validators sign a block at any height.
     const { epoch } = anchors.findLast((anchor) => anchor.height < height) as Anchor;
     const { votes, committee } = verifier.certify(epoch, block.header, batch.certificate);
     const beforeHead = anchors.at(-2) as Anchor;
@@ -58,7 +63,7 @@ export function describeFinality({ hash, block, certificate, committee, signers:
   return { hash, epoch: block.header.epoch, view: certificate.view, groups: committee.groups, signers };
 }
 
-/** Returns the anchor before each epoch that has blocks, then that of the node's head. */
+/** Returns the anchor that precedes each epoch with blocks, followed by the anchor of the node's newest block. */
 async function anchorsOf(verifier: ChainVerifier, node: BlockClient, genesis: Anchor): Promise<Anchor[]> {
   const head = await node.head();
   if (typeof head === 'string') throw new MissingBlockError('the node has no head');
@@ -71,7 +76,10 @@ async function successorOf(verifier: ChainVerifier, node: BlockClient, anchor: A
   return verifier.advance(anchor, next);
 }
 
-/** The keys of an ended epoch can still sign, so its blocks count only if parent hashes link them to a trusted block. */
+/**
+ * Checks that parent hashes link `block` to a trusted later block.
+ * Signatures alone are not enough for a past epoch, because its validators' keys can still sign new blocks.
+ */
 async function requireLink(verifier: ChainVerifier, node: BlockClient, trusted: BlockId, block: BlockId): Promise<void> {
   for await (const { hash } of headersBelow(verifier, node, trusted, block.height)) if (hash === block.hash) return;
   throw new VerificationError(say`block ${block.height} is not part of the verified chain`);

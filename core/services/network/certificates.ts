@@ -1,7 +1,7 @@
 /**
  * Issues, loads and replaces a network's own TLS certificates.
- * Each certificate and its private key are sealed in the service's home, so backups include both.
- * A renewal seals the next certificate beside the current one. It becomes current once the network file names its issuer.
+ * Each certificate and its private key are stored encrypted (sealed) in the service's home, so backups include both.
+ * A renewal stores the next certificate beside the current one, and the service switches to it once the network file names its issuer.
  */
 import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
@@ -22,7 +22,7 @@ const schema = z.strictObject({
 const certificateDocument = singleDocument('certificate', schema);
 
 const nextSchema = schema.extend({
-  /** The services of the same operator that follow the network file. A validator has no such file, so it asks them. */
+  /** The same operator's services that keep an up-to-date network file. A validator has no such file, so it asks them when to switch. */
   siblings: z.array(authorityCard.pick({ url: true, authority: true })),
 });
 const nextDocument = singleDocument('next-certificate', nextSchema);
@@ -70,8 +70,8 @@ export function makeCurrent(home: HomeStore, { pair, issuer }: Pick<NextCertific
 }
 
 /**
- * Makes a certificate of `issuer` current in each home. Returns whether any home had another one.
- * A home from an old backup has none, so it shares that of another service. All of them are for the same host.
+ * Switches each home to a certificate from `issuer`, and returns whether any home changed. A home that was restored from an old backup has
+ * no such certificate, so it gets a copy of another service's. That works because all certificates are for the same host.
  */
 export async function switchCertificates(services: readonly HomeStore[], issuer: NetworkAuthority): Promise<boolean> {
   const fitting = await Promise.all(
@@ -91,7 +91,7 @@ export async function switchCertificates(services: readonly HomeStore[], issuer:
   return hasChanged;
 }
 
-/** @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
+/** Loads the service's current certificate and private key. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export async function sealedCertificate(home: HomeStore): Promise<CertificatePair> {
   const stored = await currentIn(home);
   if (stored !== undefined) return stored.pair;

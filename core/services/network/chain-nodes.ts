@@ -1,6 +1,7 @@
 /**
- * Checks a change to the network file's list of chain nodes.
- * An operator runs these checks before proposing the change, and each authority runs them before signing the change.
+ * Checks a change to the network file's list of chain nodes, the servers through which programs read the chain.
+ * On an external chain, the change can also set the *agreement*: how many of those nodes must give the same answer.
+ * An operator runs these checks before proposing the change, and each company's authority runs them before signing it.
  */
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
@@ -39,7 +40,8 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
 }
 
 /**
- * Returns the network file's `agreement` for the nodes `rpcUrls`, or undefined for 1. A majority stays one when the list changes.
+ * Returns the network file's `agreement` for the nodes `rpcUrls`, or undefined if it is 1.
+ * If it was a majority of the old list, it is adjusted to remain a majority.
  * @throws AppError `NETWORK_PLAN_INVALID`
  */
 export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
@@ -84,7 +86,10 @@ export async function requireServingNodes(network: Network, next: string[], agre
   }
 }
 
-/** Uses only the public methods, because a joining node issues no tokens yet. */
+/**
+ * Checks that one of the nodes serves this closed network's chain and has caught up.
+ * Uses only methods that need no access token, because a joining node issues no tokens yet.
+ */
 async function requireClosedNode(network: Network, rpcUrls: readonly string[]): Promise<void> {
   const endpoints = rpcUrls.filter((url) => nodeEndpoints(network).includes(url));
   if (endpoints.length === 0) refuseChange(say`A closed network has only the chain endpoints of its companies' nodes.`);

@@ -1,6 +1,7 @@
 /**
- * Tests whether this computer can work with a network (docs/spec/health.md#the-connection-test).
- * It needs only the network file, so a newcomer runs it before it has a home. It sends no name, token or key.
+ * Tests whether this computer can reach enough of a network's services, and explains the likely cause if it cannot, such as a firewall
+ * (docs/spec/health.md#the-connection-test). The test needs only the network file, so a new user can run it before creating a home.
+ * It sends no name, token or key.
  */
 import { setMaxListeners } from 'node:events';
 import { type ProbedHost, probeConnection } from '../../adapters/http/connection/connection-probe.ts';
@@ -14,7 +15,7 @@ import type { ConnectionProblemView, ConnectionTestView } from '../../operations
 import { issuerAt } from '../../sharing/network-certificates.ts';
 import type { Network } from '../../sharing/network-file.ts';
 
-/** Longer than a web proxy gets for its tunnel, so a silent proxy is named as the cause. */
+/** Longer than the timeout for a web proxy's tunnel, so that an unresponsive proxy is reported as the cause. */
 const TIMEOUT_MS = 10_000;
 
 interface TestOptions {
@@ -22,13 +23,15 @@ interface TestOptions {
   readonly timeoutMs?: number;
 }
 
-/** The authorities, the storage nodes or the chain nodes. */
+/** One kind of service (authorities, storage nodes or chain nodes), and how many of them must be reachable. */
 interface Part {
   readonly hosts: readonly ProbedHost[];
   readonly needed: number;
 }
 
-/** Ends as soon as enough hosts have answered, so a blocked port that no member needs costs no time. */
+/**
+ * Probes all hosts in parallel. Returns as soon as enough of them have responded, so a blocked port that no member needs causes no delay.
+ */
 export async function testConnection(network: Network, options: TestOptions = {}): Promise<ConnectionTestView> {
   const { clock = systemClock, timeoutMs = TIMEOUT_MS } = options;
   const parts = partsOf(network);
@@ -65,7 +68,7 @@ function partsOf(network: Network): Part[] {
     authority,
     isService: true,
   });
-  // The rest of a chain node's URL can hold the key of a hosted service.
+  // Use only the origin, because the rest of a chain node's URL can contain the API key of a hosted service.
   const chainNode = (url: string): ProbedHost => ({ url: originOf({ url }), authority: issuerAt(network, url), isService: false });
   const authorities = network.authorities?.members ?? [network.pkg];
   return [

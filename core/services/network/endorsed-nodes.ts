@@ -1,4 +1,8 @@
-/** Finds the new pins of a closed network, whose chain cannot be read over an unchecked connection (docs/spec/chain-access.md). */
+/**
+ * Finds a closed network's new addresses and pinned root certificates after they have changed (docs/spec/chain-access.md).
+ * Reading a closed network's chain needs an access token, which must not travel over a connection with an unchecked certificate.
+ * So this module takes the new values from a response that an already known authority (one company's key service) has signed.
+ */
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { say } from '../../base/sentence.ts';
 import { isServedBy, servedNetworkPath, servedNetworkSchema } from '../../sharing/chain-access.ts';
@@ -6,8 +10,9 @@ import { NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../../sha
 import { connectTo } from './service-connection.ts';
 
 /**
- * Returns `known` with the addresses and pins that one of its authorities has signed, or undefined. `claimed` only says where to ask.
- * One authority's word is enough to send it a request for a token, because that company can read the chain anyway.
+ * Returns `known` with the addresses and certificates that one of its authorities has signed, or undefined.
+ * `claimed` is untrusted, and only says where to ask.
+ * One authority's signature is enough for us to request a token there, because that company can read the chain anyway.
  */
 export async function withEndorsedNodes(known: Network, claimed: Network, signal?: AbortSignal): Promise<Network | undefined> {
   const ask = async ({ url }: { readonly url: string }, ended: AbortSignal) => {
@@ -26,7 +31,7 @@ export async function withEndorsedNodes(known: Network, claimed: Network, signal
     authority: found.authority,
     nodes: found.nodes,
     chain: { ...chain, rpcUrls: found.chain.rpcUrls },
-    // A checkpoint makes proofs compulsory.
+    // Always set a checkpoint, because the chain nodes must then prove their responses.
     checkpoint: checkpoint ?? { height: 0, hash: chain.genesisHash },
   };
 }

@@ -1,4 +1,7 @@
-/** Defines the layout of a network's folder. */
+/**
+ * Defines the layout of a network's folder, which contains the homes of the operator, the validators, the key service (`pkg`) and the
+ * storage nodes (proxies).
+ */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { groupMembersMin, groupsMin } from '../../consensus/limits.ts';

@@ -1,4 +1,7 @@
-/** Updates the network file of a running PKG or proxy. The service can therefore work with a new market without a restart. */
+/**
+ * Keeps the network file of a running authority (PKG) or storage node (proxy) up to date, by polling for a newer one.
+ * That file lists the network's services and contracts, so the service can, for example, work with a new market contract without a restart.
+ */
 
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Network } from '../../sharing/network-file.ts';

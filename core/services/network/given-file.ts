@@ -1,6 +1,7 @@
 /**
- * Verifies a network file that the user brings, because the known addresses do not answer (docs/spec/verified-reads.md).
- * Invariant: the file only says where to ask. The home's own file and anchor decide which answers count.
+ * If a network has moved and its known addresses do not respond, the user can supply a newer network file, the signed list of its services
+ * and contracts. This module verifies that file against the chain before adopting it (docs/spec/verified-reads.md).
+ * Invariant: the supplied file only says where to ask. Responses are checked against the home's existing file and its last verified block.
  */
 import type { TrustStore } from '../../adapters/chain/verified/trust-store.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -48,9 +49,11 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Aski
   if (named === undefined) throw unconfirmed(given.network);
   if (named === networkFileHash(given.text)) return given;
   const authorities = known.network.authorities?.members ?? [];
-  // Before the hand-over, the chain stores no hash, and the operator's signature alone makes a file valid.
+  // Until the network's creator hands control over to the authorities, the chain stores no hash, and the operator's signature alone makes a
+  // file valid.
   if (named === null && authorities.length <= 1 && mayReplace(known, given)) return given;
-  // The network may have changed again since the operator sent the file. A stranger's file leads nowhere.
+  // The network may have changed again since the operator sent the file.
+  // Look for that later file only if a known key signed the supplied one.
   const isGenuine = given.signer === known.signer || authorities.some(({ requestKey }) => requestKey === given.signer);
   if (named === null || !isGenuine) throw notApproved();
   const later = await firstServed(({ text }) => networkFileHash(text) === named, given.network, asking);
@@ -58,21 +61,25 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Aski
   return later;
 }
 
-/** `keepsContracts` has checked the address of the contract `Authorities`. */
+/**
+ * Reads the approved file's hash from the chain at the supplied file's addresses.
+ * `keepsContracts` must already have checked its address of the contract `Authorities`.
+ */
 async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, asking: Asking): ReturnType<typeof namedHash> {
   const { authorities, chain } = given.network;
   const network = { ...known.network, authorities };
-  // The answers of an external chain prove nothing, so its nodes need the same backing as those of a fetched file.
+  // An external chain's responses cannot be verified, so trust its new nodes only under the same conditions as for a fetched file.
   if (network.chain.genesisHash === null) return currentHash(known, network, { ...asking, stored: given });
   if (given.network.closed || network.closed) {
     const endorsed = await withEndorsedNodes(known.network, given.network, asking.signal);
     return endorsed && namedHash({ ...endorsed, authorities }, asking);
   }
-  // The file's pins are as unverified as its addresses. Without them, proofs are compulsory even if the network has no checkpoint.
+  // Ignore the file's pinned certificates, which are as unverified as its addresses.
+  // On such a connection, responses must be proved even if the network has no checkpoint.
   return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...asking, acceptsAnyCertificate: true });
 }
 
-/** The nodes of a forged file must leave no trace in the home. */
+/** Wraps the record of verified blocks so that it is never written. The nodes of a forged file must leave no trace in the home. */
 function readOnly(trust: TrustStore): TrustStore {
   return { read: () => trust.read(), write: async () => undefined };
 }

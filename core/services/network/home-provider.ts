@@ -4,7 +4,10 @@ import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { trustIn } from './home-trust.ts';
 
-/** The provider verifies from the anchor of `home`, if this process holds that home open. */
+/**
+ * Runs `work` with a provider, and disconnects afterwards.
+ * If this process has `home` open, the provider verifies the chain starting from that home's last verified block.
+ */
 export async function withProvider<Result>(home: string, network: Network, work: (provider: ChainProvider) => Promise<Result>) {
   const provider = providerOf(network, { trust: trustIn(home) });
   return work(provider).finally(() => provider.destroy());

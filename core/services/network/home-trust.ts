@@ -1,4 +1,7 @@
-/** Seals what a home has verified of the chain (docs/spec/verified-reads.md). It is an ordinary document, so backups contain it. */
+/**
+ * Stores how far a home has verified the chain, so that verification can resume from that block, the anchor (docs/spec/verified-reads.md).
+ * The record is an ordinary encrypted document, so backups contain it.
+ */
 
 import { join } from 'node:path';
 import { type TrustStore, trustRecordSchema } from '../../adapters/chain/verified/trust-store.ts';
@@ -24,7 +27,10 @@ export function trustIn(folder: string): TrustStore | undefined {
   return stores.get(home);
 }
 
-/** Without a record, verifying starts at the network file. So a damaged document, a full disk or a closed home fails no read. */
+/**
+ * Creates the trust store of an open home. Without a record, verification simply starts again from the network file.
+ * So a damaged document, a full disk or a closed home does not make a read of the chain fail.
+ */
 function sealedTrust(home: HomeStore): TrustStore {
   const documents = homeDocuments(home);
   const isOpen = () => HomeStore.held(home.folder) === home;

@@ -1,4 +1,7 @@
-/** Creates clients for a network's proxies. If another company runs a proxy, that proxy may have its own certificate authority. */
+/**
+ * Creates HTTP clients for a network's storage nodes, which the code calls proxies.
+ * A storage node that another company runs may have its own certificate authority.
+ */
 import { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import { pseudonymSigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';

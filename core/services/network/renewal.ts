@@ -1,7 +1,8 @@
 /**
- * Fetches a newer network file from the network's services.
- * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only that file, the *approved* file.
- * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the file that is in use.
+ * Fetches a newer network file, the signed list of a network's services and contracts.
+ * The file comes from the authorities (the key services, or PKG) or from the storage nodes (proxies).
+ * Invariants: if the contract `Authorities` stores the hash of a network file, this module accepts only that file, the *approved* file.
+ * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the one in use.
  * If a new file adds a contract, this program must know that contract's bytecode.
  */
 
@@ -46,8 +47,8 @@ export async function networkIn(home: string): Promise<HeldNetwork> {
 }
 
 /**
- * Returns the network as the company in `home` knows it, with the company's own chain node. Asks no service.
- * The company's authority follows the network file all the time, so its copy replaces an older one in `home`.
+ * Returns the network as the company in `home` knows it, with the company's own chain node. Contacts no service.
+ * The company's authority keeps its own copy of the file up to date, so that copy replaces an older one in `home`.
  */
 export async function companyNetwork(home: string): Promise<HeldNetwork> {
   const known = await networkIn(home);
@@ -106,7 +107,7 @@ export async function renewNetworkFile(home: string, known: HeldNetwork, options
 export async function adoptNetworkFile(home: string, known: HeldNetwork, approved: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
   const next = withOwnNode(approved, known.network.ownNode);
   // The validators switch to a new CA after the other services, so they may present either certificate.
-  // A closed network consists of nodes, which switch before the file names their certificate.
+  // This does not apply to a closed network, whose nodes switch before the file names their new certificate.
   const acceptsAnyCertificate = !next.network.closed && !isSameIssuer(next.network.authority, known.network.authority);
   await requireKnownContracts(next.network, known.network, { ...asking, acceptsAnyCertificate });
   await asking.onAccepted?.(next);
@@ -120,7 +121,7 @@ export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<H
   const named = await namedHash(network, asking);
   if (named === networkFileHash(known.text) || network.markets.length === 0) return known;
   if (named === null) {
-    // Any storage node could serve an old file with a valid signature.
+    // Ask only the authority, because any storage node could serve an old file with a valid signature.
     const file = await networkAt(network.authorities?.members[0] ?? network.pkg, network, asking.signal);
     if (file?.signer === known.signer) return file;
   }
@@ -135,8 +136,8 @@ export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<H
 
 /**
  * Looks for a file with a new CA, if the network's host presents an unknown certificate.
- * The connections are unchecked, so they carry only the file and proofs from the chain. Both are verified as usual.
- * A closed chain needs a token, so it is read only over checked connections.
+ * These connections skip the certificate check, so they carry only the file and proofs from the chain, which are both verified as usual.
+ * A closed chain needs an access token, so it is read only over checked connections.
  */
 async function fileAfterCertificateError(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
@@ -144,10 +145,10 @@ async function fileAfterCertificateError(home: string, known: HeldNetwork, askin
   const hasNewIssuer = (file: HeldNetwork) =>
     file.network.serial > network.serial && !isSameIssuer(file.network.authority, network.authority);
   const unchecked = { ...asking, acceptsAnyCertificate: true };
-  // Without such a file, no chain node is asked. Otherwise a hotel's login page would count as a lying node.
+  // Ask the chain nodes only if such a file exists. Otherwise a hotel's login page would be treated as a dishonest node.
   const stored = asking.stored && hasNewIssuer(asking.stored) ? asking.stored : await firstServed(hasNewIssuer, network, unchecked);
   if (stored === undefined) return undefined;
-  // Nothing works without the new file, so the caller's short timeout must not end every attempt.
+  // Ignore the caller's short timeout, which could end every attempt, because nothing works without the new file.
   if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
   const endorsed = await withEndorsedNodes(network, network);
   const named = endorsed && (await namedHash(endorsed, { ...asking, signal: undefined }));
@@ -246,7 +247,7 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
   const texts: string[] = [];
   const agreed = Promise.withResolvers<HeldNetwork>();
   const asked = members.map(async (member) => {
-    // Only its certificate shows that an answer comes from this authority, so it is always checked.
+    // Always check the TLS certificate here, because nothing else shows that the response comes from this authority.
     const file = await networkAt(member, network, asking.signal);
     if (file === null || file.network.serial <= network.serial) return;
     texts.push(file.text);
@@ -311,7 +312,10 @@ export async function networkAt(
   }
 }
 
-/** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
+/**
+ * Checks that `network` matches the chain, and that every contract it adds to `known` has bytecode that this program knows.
+ * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE`
+ */
 export async function requireKnownContracts(network: Network, known: Network, options: ConnectOptions): Promise<void> {
   const provider = providerOf(network, options);
   try {

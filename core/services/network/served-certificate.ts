@@ -1,4 +1,7 @@
-/** Keeps a running service on the sealed certificate whose issuer the network file names. */
+/**
+ * Lets a running service switch to a renewed TLS certificate without a restart. A renewal first stores the next certificate, encrypted, in
+ * the service's home. This module polls until the network file names that certificate's issuer, and then switches to it.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
@@ -11,14 +14,18 @@ import { networkAt, networkIn } from './renewal.ts';
 
 const POLL_MS = 3000;
 
-/** @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
+/**
+ * Returns the service's current certificate, with a method to watch for its replacement.
+ * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`
+ */
 export async function servedCertificate(store: HomeStore, log: ServiceLog, world: ServiceWorld): Promise<ChangingCertificate> {
   const first = await sealedCertificate(store);
   let polls = 0;
 
   async function isNamed({ issuer, siblings }: NextCertificate, signal: AbortSignal): Promise<boolean> {
     if (existsSync(join(store.folder, 'network.json'))) return isSameIssuer((await networkIn(store.folder)).network.authority, issuer);
-    // A proposal may wait for days, so each poll asks only one sibling. The old certificates, which may be stolen, do not count here.
+    // A validator has no network file, so it asks the operator's other services (siblings). The renewal may wait days for approval, so each
+    // poll asks only one of them. The old certificates are not trusted here, because they may be stolen.
     const sibling = siblings[polls++ % siblings.length];
     const file = sibling && (await networkAt(sibling, { authority: issuer }, signal));
     return isSameIssuer(file?.network.authority, issuer);

@@ -1,4 +1,7 @@
-/** Reads and resets the anchors of stopped services and of the operator. */
+/**
+ * Each home stores an anchor, the last verified block from which it continues to verify the chain. This module reads or resets the anchors
+ * of the operator and of stopped services, for example after the network was restored from a backup.
+ */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +21,11 @@ export async function serviceHomesIn(folder: string): Promise<string[]> {
   return names.sort().map((name) => join(folder, name));
 }
 
-/** Opens all homes first, so a running service prevents every change. @throws AppError `HOME_*`, `CHAIN_WITHOUT_VALIDATORS` */
+/**
+ * Returns each home's verification status, after resetting its anchor if `reset` is given.
+ * All homes are opened first, so nothing changes if any service is still running.
+ * @throws AppError `HOME_*`, `CHAIN_WITHOUT_VALIDATORS`
+ */
 export async function serviceAnchors(folder: string, lock: DocumentLock, reset?: { readonly dropCheckpoint: boolean }) {
   const stores: HomeStore[] = [];
   try {

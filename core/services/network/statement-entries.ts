@@ -1,4 +1,7 @@
-/** Turns the payments in the index into the entries of a statement. The operator and the members use the same code. */
+/**
+ * Builds the entries of a monthly statement, which lists a member's trades for settlement in real money.
+ * The payments come from the local index of the chain. The operator and the members use the same code, so their statements match.
+ */
 
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
@@ -18,7 +21,7 @@ const described = z.object({
 
 export function entryViews(index: ChainIndex, entries: readonly Entry<IndexedPayment>[]): Promise<EntryView[]> {
   return index.read((tables) => {
-    // All deliveries of a subscription share a few requests.
+    // Cache the descriptions by request, because all deliveries of a subscription share a few requests.
     const requests = new Map<Hex, Pick<EntryView, 'subject' | 'listingId'>>();
     return entries.map(({ payment: { atSeconds, offerId, requestId }, kind, other, wei, rate, money }) => {
       const request = requests.get(requestId) ?? describeRequest(tables.request(requestId)?.words ?? '{}');
@@ -35,8 +38,8 @@ function describeRequest(words: string): Pick<EntryView, 'subject' | 'listingId'
 }
 
 /**
- * The number follows from the trades and their amounts. The operator and the member therefore get the same one, also after a restore,
- * and a corrected statement gets a new one.
+ * Returns the statement's number, which is derived from its trades and their amounts.
+ * The operator and the member therefore get the same number, even after a restore, and a corrected statement gets a new one.
  */
 export function statementNumberOf(month: string, currency: string | null, entries: readonly EntryView[]): string {
   const trades = entries.map(({ offerId, kind, wei, money }) => `${offerId} ${kind} ${wei} ${money}`).sort();

@@ -1,4 +1,7 @@
-/** Keeps in a home which chain node answered in place of a silent one. The next command then does not wait for the silent one. */
+/**
+ * If the first chain node (a server through which programs read the chain) does not respond, the program fails over to another one.
+ * This module stores that choice in the home, so that the next command does not wait for the unresponsive node again.
+ */
 import { failoverFrom, failoverSchema, rememberFailover } from '../../adapters/chain/failovers.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
 import { type Documents, singleDocument } from '../../sharing/documents.ts';

@@ -1,6 +1,7 @@
 /**
- * Stores each network file under its hash. An authority stores a file before it signs the file's hash.
- * The authority can therefore serve the file as soon as the chain has recorded that hash.
+ * Stores versions of the network file, the signed list of a network's services and contracts, under their hashes.
+ * An authority (one company's key service) stores a proposed file before it signs the file's hash.
+ * It can therefore serve the file as soon as the chain has recorded that hash.
  */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';

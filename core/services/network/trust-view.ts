@@ -1,4 +1,7 @@
-/** Lists the parties that the members of a network must trust: the authorities, and the contributors to the proving keys. */
+/**
+ * Lists, for display, the parties that the members of a network must trust: the authorities, which issue keys and judge disputes, and the
+ * contributors who created the proving keys for zero-knowledge proofs.
+ */
 
 import type { TrustView } from '../../operations/network.ts';
 import { judgesOf } from '../../sharing/authorities/judges.ts';

@@ -1,4 +1,7 @@
-/** Tells whether a network has a market for new trades. */
+/**
+ * Checks whether a network has been upgraded to version 2 of the market, the smart contract that holds requests and offers.
+ * New trades need that version.
+ */
 import { AppError } from '../../base/app-error.ts';
 import type { Network } from '../../sharing/network-file.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Combines the validators' status reports. The result shows which validators are leaders, which are behind and which are offline.
- * The result also shows how many more failures the network tolerates. In this file, "member" means a validator in a group.
+ * Asks a network's validators for their status, and combines the reports.
+ * Validators form groups, each with its own leader, and in this file "member" means a validator in a group.
+ * The result shows which validators are leaders, behind or offline, and how many more failures the network tolerates.
  */
 
 import { type ReportedFault, reportedFault, ValidatorClient, type ValidatorStatus } from '../../adapters/chain/validator-client.ts';
@@ -61,7 +62,7 @@ export interface MemberStanding {
   /** The validator's role in its group. Null if the validator is unreachable, or if its group has no leader. */
   readonly role: 'leader' | 'supervisor' | 'follower' | null;
   readonly state: MemberState;
-  /** A validator with a nearly full disk has a blocker, but still runs. */
+  /** What prevents the validator from voting, or null. A validator with a nearly full disk has a blocker, but still runs. */
   readonly blocker: ({ readonly code: VoteBlocker } & ReturnType<typeof voteBlockerText>) | null;
   /** Whether the validator's own process has reported that it can vote and write. Older releases do not. */
   readonly isConfirmed: boolean;
@@ -113,7 +114,7 @@ export async function surveyNetwork(
   return (await surveyWithResponses(network, members, clock)).survey;
 }
 
-/** Also returns the responses of the validators that the network file lists. */
+/** Like {@link surveyNetwork}, but also returns the raw responses of the validators that the network file lists. */
 export async function surveyWithResponses(network: Network, members: readonly (readonly Hex[])[], clock: Clock) {
   const askedMs = clock.nowMs();
   const urls = chainNodesOf(network);
@@ -176,7 +177,7 @@ export function surveyOf(
   // Use the view number that most validators report, because a single validator may be ahead or stuck.
   const view = commonest(statuses.filter((status) => status.epoch === epoch).map((status) => status.view));
   const responding = new Set(statuses.map(({ key }) => key));
-  // A node that is far behind does not know the present validators.
+  // Use only reports from the newest epoch, because a validator that is far behind does not know the current list of validators.
   const witnesses = statuses.filter((status) => status.epoch === epoch);
   const voters = [...new Map(statuses.map((status) => [status.key, status])).values()].filter(({ key }) =>
     newest?.groups.flat().includes(key),
@@ -208,19 +209,22 @@ export function surveyOf(
     able: group.filter(({ state }) => state === 'running').length,
   }));
   const resilience = resilienceOf(strengths);
-  // A transaction that waits at a validator which is cut off says nothing about a working chain.
+  // If the chain works, ignore the waiting times at validators that are cut off from it.
   const isRunning = ({ key }: ValidatorStatus) => groups.flat().some((member) => member.key === key && member.state === 'running');
   const waits = (resilience.makesBlocks ? statuses.filter(isRunning) : statuses).flatMap(({ waitingMs }) => waitingMs ?? []);
   const waitingMs = waits.length === 0 ? null : Math.max(...waits);
   return { epoch, view, height, primary: view % groups.length, groups, groupMembersMin, groupMembersMax, resilience, waitingMs };
 }
 
-/** Of two middle values it takes the lower, because validators tolerate an earlier time far better than a later one. */
+/** Returns the median. Of two middle values it takes the lower, because validators tolerate an earlier time far better than a later one. */
 export function median(values: readonly number[]): number | undefined {
   return values.toSorted((left, right) => left - right)[(values.length - 1) >> 1];
 }
 
-/** Returns the status that speaks for a validator: its own, or one from the same computer. No company speaks for another's node. */
+/**
+ * Returns the status report that covers a validator: its own, or one from a validator on the same computer.
+ * One company's report never counts for another company's node.
+ */
 function reporterOf(key: Hex, statuses: readonly ValidatorStatus[], nodes: NonNullable<Asking['nodes']>): ValidatorStatus | undefined {
   const node = nodes.find(({ validators }) => validators.includes(key));
   const isNeighbour = (status: ValidatorStatus) =>
@@ -230,7 +234,10 @@ function reporterOf(key: Hex, statuses: readonly ValidatorStatus[], nodes: NonNu
 
 type Observed = Omit<MemberStanding, 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
-/** Adds whether the validator can vote. On an idle chain it cannot notice a wrong clock itself, so the clocks are compared here. */
+/**
+ * Adds whether the validator can vote.
+ * On an idle chain, a validator cannot notice that its own clock is wrong, so the clocks are compared here.
+ */
 function withReport(
   observed: Observed,
   reporter: ValidatorStatus | undefined,
@@ -269,7 +276,7 @@ interface Surroundings {
 function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
   const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
   if (2 * connections.length <= witnesses.length) return 'unreachable';
-  // Older releases have no opinion.
+  // Older releases do not report whether a peer has caught up.
   const opinions = connections.flatMap(({ isCaughtUp }) => isCaughtUp ?? []);
   return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }

@@ -1,4 +1,7 @@
-/** Says how far a home checks the chain's answers, for `status`, the app and the metrics. */
+/**
+ * Summarises whether this program verifies the responses of the chain's nodes fully, partly or not at all, and whether any node has given a
+ * false response. The `status` command, the app and the metrics show this summary.
+ */
 import { AgreeingProvider } from '../../adapters/chain/agreeing-provider.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { forked } from '../../adapters/chain/verified/failures.ts';
@@ -13,7 +16,7 @@ interface Finding {
   readonly words: Sentence;
 }
 
-/** Asks no node. */
+/** Returns the provider's current verification status, without contacting any node. */
 export async function verificationOf(provider: ChainProvider): Promise<VerificationView> {
   const status = await provider.follower?.status();
   const agreeing = provider instanceof AgreeingProvider ? provider : undefined;
@@ -35,7 +38,10 @@ export function hasStopped({ state }: VerificationView): boolean {
   return state === 'forked' || state === 'ahead';
 }
 
-/** Returns the error of a fork. Unlike an outage, a fork does not end by itself. */
+/**
+ * Returns the error to show if validators have signed conflicting blocks (a fork), or null.
+ * Unlike an outage, a fork does not end by itself.
+ */
 export async function forkErrorOf({ follower }: ChainProvider): Promise<ErrorView | null> {
   const fork = (await follower?.status())?.fork;
   return fork ? viewOfError(forked(fork)) : null;

@@ -1,6 +1,8 @@
 /**
- * Runs a node. The manager unlocks the homes, gives each role its keys, relays files between the roles, and makes the scheduled backups.
- * It knows the passphrase, so it talks to no other machine.
+ * The manager is the main process of a node, which runs all services of one company.
+ * The services are divided into four roles (front, validators, authority and storage), normally with one process each.
+ * The manager unlocks their homes, gives each role only its own keys, copies shared files between the roles, and makes the scheduled
+ * backups. It knows the passphrase, so for safety it talks to no other machine.
  */
 
 import { join, resolve } from 'node:path';
@@ -32,8 +34,8 @@ interface NodeStart {
   readonly lock: DocumentLock;
   readonly log: ServiceLog;
   /**
-   * The roles run as child processes by default. They can also run in this process, or as units of systemd with keys from a folder.
-   * A function gets each role's keys, and the caller starts the roles.
+   * How the roles run: as child processes (the default), inside this process, or as systemd units that get their keys from a folder.
+   * If this is a function, it receives each role's keys, and the caller starts the roles.
    */
   readonly roles?: 'processes' | 'inline' | { readonly keysFolder: string } | ((launch: RoleLaunch) => void);
   /** If false, the manager needs `lock` only during its start. */
@@ -47,7 +49,10 @@ export interface RunningNode extends Stoppable {
   readonly address: string;
 }
 
-/** @throws AppError `NODE_*`, `HOME_*`, `SEALED_WRONG_PASSPHRASE`, `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING` */
+/**
+ * Starts the manager and the node's roles.
+ * @throws AppError `NODE_*`, `HOME_*`, `SEALED_WRONG_PASSPHRASE`, `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING`
+ */
 export async function startNode(options: NodeStart): Promise<RunningNode> {
   const { home, log, makesBackups = true } = options;
   const settings = await readNode(home);
@@ -99,12 +104,13 @@ async function launchRole(
   if (roles === 'processes') return superviseRole(launch, log, scheduler.world);
   if (roles === 'inline') return startRole(launch, log, world);
   if (typeof roles === 'function') roles(launch);
-  // All units have one user, so the file grants no access. Only systemd can read it, and it removes the folder at the end.
+  // All units run as the same user, so the file gets no permissions at all.
+  // Only systemd can read it, and systemd removes the folder when the node stops.
   else await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
   return { stop: async () => undefined };
 }
 
-/** The code of backups loads only when there is a schedule. */
+/** Starts the scheduled backups once `home` has a schedule. The backup modules are loaded only then. */
 function followSchedule(home: string, { lock, log }: NodeStart, scheduler: ServiceScheduler): void {
   scheduler.repeat('backup-failed', POLL_MS, async () => {
     if (!hasSchedule(home)) return POLL_MS;

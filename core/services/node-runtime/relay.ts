@@ -1,4 +1,8 @@
-/** Carries what the authority has learnt to the other roles, because confined roles cannot see each other's homes. */
+/**
+ * A company's node runs its authority (key service), validators and storage nodes in separate processes, called roles, which may be
+ * sandboxed and unable to read each other's homes. The node's manager therefore uses this module to pass on what the authority learns: the
+ * network file, and the *duties* that say which validators and storage nodes must run.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -11,7 +15,7 @@ import { writeRoleFiles } from '../node/role-files.ts';
 
 const sources = ['node.json', 'network.json', 'pkg/network.json', 'pkg/genesis.json', `pkg/${dutiesFile}`, chainStateFile];
 
-/** Returns a step that relays the files if one of them has changed, or if the validators' copy is lost. */
+/** Returns a task that relays the files if one of them has changed, or if the validators' duties file is missing. */
 export function relayIn(home: string, log: ServiceLog): () => Promise<void> {
   let relayed: string | undefined;
   return async () => {
@@ -38,7 +42,10 @@ async function relay(home: string, log: ServiceLog): Promise<void> {
   if (members?.every(({ account }) => account !== settings.card.authority.account)) log({ event: 'node-removed', data: {} });
 }
 
-/** Updates the company's network file from the authority's. A node that has joined never changes its chain. */
+/**
+ * Updates the company's network file from the authority's copy, and returns its text.
+ * A file for another chain is ignored, because a node that has joined never changes its chain.
+ */
 async function joinedFile(home: string, log: ServiceLog): Promise<string | undefined> {
   const known = await textIn(join(home, 'network.json'));
   const followed = await textIn(join(home, 'pkg', 'network.json'));
@@ -50,7 +57,10 @@ async function joinedFile(home: string, log: ServiceLog): Promise<string | undef
   return followed;
 }
 
-/** A storage node starts when it has a network file, and then follows the network by itself. */
+/**
+ * Gives the network file to each storage node that must run.
+ * A storage node starts once it has that file, and then keeps it up to date by itself.
+ */
 async function supplyStorage(home: string, { card, storage }: NodeSettings, file: string, assigned: readonly string[]): Promise<void> {
   const wanted = [...assigned, ...everyProxy(readNetworkFile(file).network).map(({ signingKey }) => signingKey)];
   for (const [position, { signingKey }] of card.storage.entries()) {

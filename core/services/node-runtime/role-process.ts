@@ -1,4 +1,7 @@
-/** Runs a role in a child process, and replaces the process when it ends. The keys travel over the IPC channel. */
+/**
+ * Runs one role of a company's node (its front, validators, authority or storage) in a child process, and starts a new process if that one
+ * exits. The keys of the role's homes are sent over the IPC channel.
+ */
 import { z } from 'zod';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { startOwnProcess } from '../../adapters/system/own-process.ts';

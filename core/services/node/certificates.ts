@@ -1,4 +1,7 @@
-/** Keeps a node's TLS certificates in the front's home, one for each host name. A root's private key is discarded at once. */
+/**
+ * Stores the TLS certificates of a company's node, one for each host name, in the home of the front (the process that serves the public
+ * port). Each certificate has its own root certificate, whose private key is discarded right after signing.
+ */
 import { z } from 'zod';
 import { issueCertificate, makeAuthority } from '../../adapters/http/certificates/certificate-authority.ts';
 import { type Documents, singleDocument } from '../../sharing/documents.ts';
@@ -13,7 +16,10 @@ export async function certificatesIn(front: Documents): Promise<Certificates> {
   return (await front.load(certificatesDocument)) ?? [];
 }
 
-/** Returns the root for `host`, and the list that holds it. If there is none, or it is `outdated`, creates one with its only certificate. */
+/**
+ * Returns the root certificate for `host`, and the list that contains it.
+ * If the host has no root, or its root is `outdated`, creates a new root and one certificate signed by it.
+ */
 export function withHost(stored: Certificates, host: string, outdated?: NetworkAuthority) {
   const known = stored.find((entry) => entry.host === host);
   if (known !== undefined && known.root !== outdated?.certificate) return { root: { host, certificate: known.root }, certificates: stored };

@@ -1,6 +1,7 @@
 /**
- * Creates a node, and changes where it is reached.
- * Invariant: one atomic write of `node.json` completes either step. The files of the roles are derived from it.
+ * Creates a node, the folder from which one company runs all its services, and moves a node to another host name or port.
+ * Both steps produce the node's card, a signed record of its URL and public keys that other companies use to add it.
+ * Invariant: one atomic write of `node.json` completes either step. The settings of the individual services are derived from that file.
  */
 import { join } from 'node:path';
 import canonicalize from 'canonicalize';
@@ -47,11 +48,11 @@ interface NodeOptions extends PlaceOptions {
   readonly name?: string | undefined;
   /** Drops the stored `listen`, `reverseProxy` and `tls`. */
   readonly direct?: boolean | undefined;
-  /** Makes a sole operator's folder a founded node, which can serve its network alone. */
+  /** Turns the folder of a network with a single operator into a *founded* node, which can serve that network without other companies. */
   readonly isFounder?: boolean | undefined;
 }
 
-/** The part of a card that no move changes. */
+/** The part of a card that stays the same when the node changes its address. */
 interface NodeKeys extends Pick<NodeCard, 'operatorAccount'> {
   readonly authority: Omit<AuthorityCard, 'url'>;
   readonly storage: readonly Omit<NodeCard['storage'][number], 'url'>[];
@@ -75,12 +76,13 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
 export async function prepareMove(options: NodeOptions & { readonly newCertificate?: boolean | undefined }) {
   const { home, newCertificate } = options;
   const known = await readNode(home);
-  // Members on this machine follow through the former port, which speaks no TLS. So a first host name needs another port.
+  // When a local-only node first gets a host name, it needs a new port.
+  // Members on this machine learn of the move through the former port, which has no TLS.
   const firstPort = known.place.host === undefined && options.host !== undefined ? usualPort(options) : undefined;
   const place = await changedPlace(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
-  // Replace only the root that the network lists, so a repeated move keeps the one that waits for approval.
+  // Replace the root certificate only if the network lists it. A repeated move then keeps the new root that is waiting for approval.
   const outdated = newCertificate ? (await listedNode(home, known.card))?.authority : undefined;
   const stored = await withFront(options, certificatesIn);
   const { root, certificates } = withHost(stored, hostnameOf(place), outdated);
@@ -109,7 +111,7 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
   return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card, founded });
 }
 
-/** Returns the place of a new node, and further free ports for its roles. Changes nothing. */
+/** Chooses the host and ports of a new node, and returns further free ports for its services. Changes nothing. */
 export async function firstPlace(options: NodeOptions, present: PresentAuthority | undefined) {
   const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
   const taken = [...(await portsInUse(options.home, false)), options.port, options.validatorPort, options.listen?.port];
@@ -140,7 +142,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   return moveTo(options, { ...known, place, founded });
 }
 
-/** Returns a free port that no stopped role of the node has. */
+/** Returns a free port that is not configured for any of the node's stopped services. */
 async function furtherPort(home: string, place: NodePlace): Promise<number> {
   const validators = await Promise.all(validatorHomes.map((name) => readServiceDescription(join(home, name))));
   const taken = [
@@ -187,7 +189,7 @@ async function changedPlace(known: NodePlace, options: NodeOptions, founded: Nod
   return place;
 }
 
-/** Saves the settings with a card for their place. */
+/** Saves the settings, with a newly signed card for their address. */
 export async function moveTo(options: NodeOptions, settings: Omit<NodeSettings, 'card'> & { card: NodeKeys }): Promise<NodeCard> {
   const root = await withFront(options, (front) => certifyHost(front, hostnameOf(settings.place)));
   const card = cardFor(settings.place, settings.card, root, await signerOf(options));

@@ -1,4 +1,7 @@
-/** The operator's side of `node found`. The node's authority carries the founding out, so the operator may leave at any time. */
+/**
+ * Implements the operator's side of `node found`, with which several companies found a network together. The command sends the proposal to
+ * the authority service of the operator's own node. That service carries out the founding, so the command can be ended at any time.
+ */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -100,7 +103,10 @@ export async function isFoundedWith(home: string, addresses: readonly string[]):
   return addresses.every((address) => nodes.some(({ url }) => address.startsWith(`${url}#`)));
 }
 
-/** Waits without a time limit, also while the node restarts. @throws AppError `FOUNDING_ENDED`, `HOME_*` */
+/**
+ * Waits until the network is founded, and returns it. There is no time limit, and the wait continues if the node restarts.
+ * @throws AppError `FOUNDING_ENDED`, `HOME_*`
+ */
 export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (progress: FoundingProgress) => void }): Promise<Network> {
   const { home, signal, onProgress } = node;
   const authority = await authorityOf(node);
@@ -109,7 +115,7 @@ export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (
     if (hasJoined(join(home, 'pkg'))) return hasJoined(home) || undefined;
     const progress = await foundingAt(authority, signal).catch((error: unknown) => {
       if (!isAppError(error)) throw error;
-      // The authority restarts when it joins.
+      // Keep polling after an error, because the authority restarts when it joins the network.
       return last === undefined || hasJoined(join(home, 'pkg')) ? last : { ...last, error: error.sentences.what };
     });
     if (progress === null) throw foundingEnded();
@@ -137,7 +143,7 @@ export async function foundingAt({ connection, signer }: AuthorityOperatorClient
   return (await connection.requestJson({ method: 'GET', path, signer, signal }, foundingStatusSchema)).progress;
 }
 
-/** Leaves the operator's home unlocked, because other commands need it while this one waits. */
+/** Connects to the node's authority. Takes no lock on the operator's home, because other commands need that home while this one waits. */
 async function authorityOf({ home, lock }: OwnNode): Promise<AuthorityOperatorClient> {
   return ownAuthority(home, (await readOperatorKeys(home, lock)).decisionKey);
 }

@@ -1,4 +1,6 @@
-/** Unlocks the keys of a node's homes. */
+/**
+ * Each service of a company's node has its own home, whose key is encrypted with the node's passphrase. This module decrypts those keys.
+ */
 import { join } from 'node:path';
 import { HomeStore, sealedHomeKey } from '../../adapters/home/home-store.ts';
 import { toHex } from '../../base/bytes.ts';
@@ -7,7 +9,10 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 /** Returns the key of the home with this name. */
 export type HomeKeys = (name: string) => Promise<Uint8Array>;
 
-/** Hashing the passphrase is slow, so each sealed key is opened once. The validators run in one process, and share one. */
+/**
+ * Returns a function that decrypts a home's key. Hashing the passphrase is slow, so each distinct key is decrypted only once.
+ * The validators' homes share one key, because they run in one process.
+ */
 export function homeKeys(home: string, lock: DocumentLock): HomeKeys {
   const opened = new Map<string, Uint8Array>();
   return async (name) => {

@@ -1,4 +1,7 @@
-/** Creates the homes of a node's roles. Homes that exist keep their keys and ports. */
+/**
+ * Creates the homes inside a company's node: for the operator, the authority (`pkg`), the storage nodes (`proxy-N`) and the validators.
+ * Homes that already exist keep their keys and ports.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,10 +22,16 @@ import { type ServiceDescription, writeServiceDescription } from '../hosting/ser
 import { listedProxyKeys } from '../proxy/state.ts';
 import { makeValidatorKeys } from '../validator/state.ts';
 
-/** Each service listens on a port of 127.0.0.1, where the front reaches it. */
+/**
+ * The number of local ports that a node needs.
+ * Each service listens on a port of 127.0.0.1, to which the node forwards requests from its public port.
+ */
 export const LOCAL_PORTS = 1 + nodeStorageMax + nodeValidatorsMax;
 
-/** Returns the keys for the node's card. @throws AppError `HOME_*`, `SEALED_WRONG_PASSPHRASE` */
+/**
+ * Creates the homes, and returns the keys needed for the node's card, its signed description for other companies.
+ * @throws AppError `HOME_*`, `SEALED_WRONG_PASSPHRASE`
+ */
 export async function createHomes(home: string, lock: DocumentLock, localPorts: readonly number[]) {
   const unused = [...localPorts];
   const nextListen = () => ({ host: LOOPBACK, port: unused.shift() as number });
@@ -56,12 +65,12 @@ export async function createHomes(home: string, lock: DocumentLock, localPorts: 
   return { authority, operatorAccount: addressOfPrivateKey(fromHex(treasuryKey)), storageHomes, storage, validators };
 }
 
-/** Closes the home afterwards. */
+/** Loads or creates the authority's keys, and closes the home afterwards. */
 export function authorityKeysIn(opening: Promise<HomeStore>) {
   return withDocuments(opening, (documents) => openAuthorityKeys(documents, systemRandom));
 }
 
-/** A founder's storage nodes come first, because they hold the files. */
+/** Returns the names of the storage nodes' homes. Existing homes come first, because they already hold the network's files. */
 function storageHomesIn(home: string): string[] {
   const numbers = readdirSync(home).flatMap((name) => /^proxy-([1-9]\d?)$/.exec(name)?.slice(1).map(Number) ?? []);
   numbers.sort((left, right) => left - right);

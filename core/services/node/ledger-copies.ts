@@ -1,6 +1,7 @@
 /**
- * Lets a backup get the chain from a running node. Only the validators' process can read a ledger, and it can write only to its folder.
- * For each connection to its local socket, it makes a copy there and sends the copy's name. The copy lasts as long as the connection.
+ * Lets a backup copy the ledger (the database of blocks) from a running node. Only the validators' process can read the ledger, and that
+ * process can write only to its own folder. So for each connection to its local socket, it makes a copy in that folder and sends the copy's
+ * name. The copy is deleted when the connection closes.
  */
 import { randomUUID } from 'node:crypto';
 import { cp, mkdir, rm } from 'node:fs/promises';
@@ -35,7 +36,10 @@ export async function serveLedgerCopies(home: string, running: () => readonly Ru
   return { stop: server.close };
 }
 
-/** Returns false if no validator of a node runs in `home`. @throws AppError `BACKUP_CHAIN_NOT_COPIED` */
+/**
+ * Copies the running node's ledger to `target`. Returns false if no validator of a node runs in `home`.
+ * @throws AppError `BACKUP_CHAIN_NOT_COPIED`
+ */
 export async function copyNodeLedger(home: string, target: string): Promise<boolean> {
   const socket = await connectToHome(join(home, 'validators'));
   if (socket === null) return false;

@@ -1,4 +1,7 @@
-/** Compares a node's card with what its network lists. */
+/**
+ * Compares the card of a company's node (its current URL and public keys) with the network file. The result says whether the node is listed
+ * correctly, listed with outdated details, not listed, or whether its company was removed from the network.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatusView } from '../../operations/node-status.ts';
 import type { Network } from '../../sharing/network-file.ts';

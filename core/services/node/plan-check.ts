@@ -1,4 +1,8 @@
-/** Checks a plan before a hand-over or a move. The authority checks it again, but can do so only after those steps. */
+/**
+ * Checks a plan, a proposed change to the network's companies or their nodes, in the operator's program.
+ * The authority service checks the plan too, but only after steps that are hard or impossible to undo: moving the node to a new address, or
+ * the hand-over, in which the network's creator gives up sole control.
+ */
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -11,7 +15,10 @@ import { isFounded, ownNodeCard } from '../company/node-folder.ts';
 import { withProvider } from '../network/home-provider.ts';
 import { companyNetwork } from '../network/renewal.ts';
 
-/** Changes nothing. @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `CHAIN_*` */
+/**
+ * Throws if the plan is invalid, or needs a hand-over that `handsOver` does not confirm. Changes nothing.
+ * @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `CHAIN_*`
+ */
 export async function checkPlanRequest(home: string, request: PlanRequest, handsOver = false): Promise<void> {
   const own = await ownNodeCard(home);
   const { start, isHandedOver } = await readState(home);
@@ -30,7 +37,10 @@ export async function checkPlanRequest(home: string, request: PlanRequest, hands
   });
 }
 
-/** Another company finds the first validators only once the chain lists them at the node's port. */
+/**
+ * Throws unless the network knows our node's current address.
+ * A joining company can find the network's original validators only once the chain lists them at the node's port.
+ */
 function requireListed({ start, validatorLists }: PlanEffects, own: NodeCard): void {
   if (start.nodes !== undefined && validatorLists.length === 0) return;
   throw new AppError('PLAN_INVALID', {

@@ -21,15 +21,15 @@ import { prepareMove } from './creation.ts';
 import { checkPlanRequest } from './plan-check.ts';
 
 const POLL_MS = 500;
-/** The time that a node's roles get to restart. */
+/** How long to retry while a node's services restart. */
 const RESTART_MS = 60_000;
-/** An authority restarts soon after its node's first start, to read the chain from its own validator. */
+/** How long to retry a proposal. An authority restarts soon after its node's first start, to read the chain from its own validator. */
 const START_MS = 15_000;
 
 interface Proposing {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** Confirms that members of a release without nodes may lose their last chain endpoint. */
+  /** Confirms that members with an older release, which does not support nodes, may lose their last chain endpoint. */
   readonly locksOutOlderMembers?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -37,14 +37,17 @@ interface Proposing {
 interface NodeChange extends Proposing {
   /** The addresses of joining nodes, and of nodes with new keys or a new address. */
   readonly add?: readonly string[] | undefined;
-  /** Confirms the permanent hand-over that a sole operator's first plan needs. */
+  /**
+   * Confirms the hand-over, in which a network's only operator permanently passes control to the authorities. The first plan requires it.
+   */
   readonly handsOver?: boolean | undefined;
   /** The names of leaving companies. */
   readonly remove?: readonly string[] | undefined;
 }
 
 /**
- * Proposes and approves a plan. Returns null if there is nothing to change. Safe to repeat.
+ * Proposes a plan, a change that adds, updates or removes companies' nodes, and approves it for our company.
+ * The companies' authority services carry it out once it has enough approvals. Returns null if there is nothing to change. Safe to repeat.
  * @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `NODE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function proposePlan(change: NodeChange): Promise<PlanProgress | null> {
@@ -59,7 +62,7 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
   const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
   const send = async () => {
     if (content.authorities.members.length === 1 || content.nodes === undefined) await checkPlanRequest(home, value, change.handsOver);
-    // The authorities carry out the plan, so they need the first operator's powers.
+    // The authorities carry out the plan, so they must first get control of the validators and the treasury from the network's creator.
     if (content.nodes === undefined) await handOver(home, keys, signal);
     return (await connection.requestJson(request, planResponseSchema)).progress;
   };
@@ -77,7 +80,7 @@ export async function proposeMove(move: Proposing & Parameters<typeof prepareMov
   const pace = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal };
   await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, pace);
   try {
-    // Only a trial shows whether the node answers at the new address.
+    // Apply the move before proposing it, because only trying shows whether the node responds at the new address.
     const add = [nodeAddress(await apply())];
     return await retry(() => proposePlan({ ...move, add }), isRestarting, pace);
   } catch (error) {

@@ -1,10 +1,10 @@
-/** Checks that a new node may open its members' port. */
+/** Before a company's node is created, checks that it can listen on the port that members will connect to, and explains any failure. */
 import { hostToBind, listenFailureOf } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { frontListenOf, type NodePlace } from '../company/node-place.ts';
 
-/** Returns null if the port can be opened. */
+/** Returns the error that opening the port would cause, or null if the port can be opened. */
 export async function portRefusal(place: NodePlace): Promise<AppError | null> {
   const { host, port } = frontListenOf(place);
   const reason = await listenFailureOf(await hostToBind(host, port), port);

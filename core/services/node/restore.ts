@@ -1,4 +1,7 @@
-/** Gives a restored node new validator keys. The old keys may have signed votes that the backup does not know. */
+/**
+ * Gives a company's node new validator keys when it is restored from a backup.
+ * The old keys may have signed votes after the backup was made, so using them again could produce conflicting votes.
+ */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
@@ -12,7 +15,7 @@ import { replaceValidatorKeys } from '../validator/state.ts';
 import { moveTo } from './creation.ts';
 import { homeKeys } from './home-keys.ts';
 
-/** Whether the chain makes blocks without the validators in `home`. Only then can it order their replacement. */
+/** Returns whether the chain can make blocks without the validators in `home`. Only then can it record their replacement. */
 export async function canReplaceValidators(home: string): Promise<boolean> {
   const state = await readChainState(home);
   if (state === undefined) return false;
@@ -20,7 +23,10 @@ export async function canReplaceValidators(home: string): Promise<boolean> {
   return resilienceOf(strengths).makesBlocks;
 }
 
-/** `home` is the unfinished folder of a restore. */
+/**
+ * Replaces the keys of the node's validators, and deletes the validators that `network create` made.
+ * `home` is the temporary folder of an unfinished restore.
+ */
 export async function renewValidators(home: string, lock: DocumentLock): Promise<void> {
   for (const name of foundersValidators(home)) await rm(join(home, name), { recursive: true });
   const keyOf = homeKeys(home, lock);
@@ -29,7 +35,7 @@ export async function renewValidators(home: string, lock: DocumentLock): Promise
     const folder = join(home, name);
     const opening = HomeStore.openWithKey({ folder, key: await keyOf(name) });
     validators.push(await withDocuments(opening, (documents) => replaceValidatorKeys(documents, folder, systemRandom)));
-    // The validator then asks for the present validators before it starts, as a new one does.
+    // Without `genesis.json`, the validator fetches the current list of validators before it starts, as a new one does.
     await rm(join(folder, 'genesis.json'), { force: true });
   }
   const settings = await readNode(home);

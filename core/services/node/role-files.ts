@@ -1,4 +1,8 @@
-/** Derives the settings in each role's home from `node.json`, which a confined role cannot see. */
+/**
+ * A company's node runs its services in separate processes, called roles: the front (which serves the public port), the validators, the
+ * authority and the storage nodes. A sandboxed role cannot read the node's central `node.json`, so this module derives each service's
+ * settings from that file, and writes them into the service's own home.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -13,14 +17,14 @@ import { readServiceDescription, type ServiceDescription } from '../hosting/serv
 
 export const frontFile = 'front/front.json';
 export const frontSchema = z.strictObject({
-  /** The current place comes first. */
+  /** The node's current address, followed by its former ones. */
   places: z.array(nodePlaceSchema).min(1),
   routes: z.strictObject({ authority: z.string(), storage: z.array(z.string()), chain: z.string() }),
   card: nodeCardSchema,
   localPort: nodePlaceSchema.shape.port.optional(),
 });
 
-/** Writes only the files that differ. */
+/** Updates the settings files of all roles. Writes only the files whose content differs. */
 export async function writeRoleFiles(home: string, { place, formerPlaces, storage, card, founded }: NodeSettings): Promise<void> {
   const places = [place, ...formerPlaces];
   const localPort = founded?.localPort;
@@ -51,7 +55,8 @@ export async function writeRoleFiles(home: string, { place, formerPlaces, storag
   for (const [position, name] of storage.entries()) await update(name, (urls) => urls.storage(position));
 
   const chain = await localUrl(endpointHome);
-  // A founded node's endpoint shares the ledger of the first validators, so it never lags.
+  // If the node created its own network, its chain endpoint shares the ledger of the original validators.
+  // It therefore never lags, and the authority can use it at once.
   const usesOwnValidator = founded !== undefined || (await mayUseOwnValidator(home));
   await update('pkg', (urls) => urls.authority, { card: card.authority, ...(usesOwnValidator && { rpcUrl: chain }) });
   await putJson(join(home, 'pkg', 'node-card.json'), card);
@@ -59,7 +64,10 @@ export async function writeRoleFiles(home: string, { place, formerPlaces, storag
   await putJson(join(home, frontFile), { places, routes, card, localPort });
 }
 
-/** A joining company counts once its plan is approved, because its validators must catch up before the network lists it. */
+/**
+ * Returns whether the network has more than one company.
+ * A joining company counts as soon as the change is approved, because its validators must catch up before the network lists it.
+ */
 async function hasOtherCompanies(home: string): Promise<boolean> {
   const file = await textIn(join(home, 'pkg', 'network.json'));
   const listed = file === undefined ? 0 : (readNetworkFile(file).network.nodes?.length ?? 0);
@@ -67,7 +75,10 @@ async function hasOtherCompanies(home: string): Promise<boolean> {
   return Math.max(listed, companies) > 1;
 }
 
-/** An authority that served before its folder became a node keeps its chain nodes until the new validator has caught up. */
+/**
+ * Returns whether the authority may read the chain from the node's own validator.
+ * An authority that was in a network before its folder became a node must wait until that validator has caught up.
+ */
 async function mayUseOwnValidator(home: string): Promise<boolean> {
   return !existsSync(join(home, 'pkg', 'network.json')) || (await readChainState(home)) !== undefined;
 }

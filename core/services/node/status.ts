@@ -1,4 +1,7 @@
-/** Collects what `vouchsafe node status` and the app's Overview show. It also works while the node is stopped. */
+/**
+ * Collects the status of a company's node for `vouchsafe node status` and the app's Overview: the network's health, pending changes, disk
+ * space, and whether the node can be switched off. This also works while the node is stopped.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -43,7 +46,7 @@ const withoutNetwork: Omit<NetworkStatus, 'findings'> = {
   switchOff: { answer: 'for-now', reasons: [say`The node has no network yet. It must run to receive an invitation.`] },
 };
 
-/** @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED`, `HOME_*` */
+/** Returns the status of the node in `home`. @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED`, `HOME_*` */
 export async function nodeStatus(
   home: string,
   ownAuthority: () => Promise<AuthorityOperatorClient>,
@@ -52,7 +55,8 @@ export async function nodeStatus(
   const { card, place } = await readNode(home);
   const authority = await ownAuthority();
   const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, clock)]);
-  // Only the first founder's authority reports a founding. The others write the genesis document when it begins.
+  // Only the company that proposed a network's founding gets a progress report from its authority.
+  // For the other founders, the genesis document shows that the founding has begun.
   const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
   if (isFounding || changes.some(({ isApproved }) => isApproved))
     status.switchOff = { answer: 'no', reasons: [say`An approved change is under way. Wait until it has ended.`] };
@@ -67,7 +71,7 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
   const { network } = await renewedNetwork(home);
   const { account, storage, validators } = networkNodeOf(card);
   const survey = await surveyServices(network, clock, account, await reachedIn(join(home, 'front')));
-  // A founder's folder can run validators that its card does not list.
+  // Include the validators that `network create` made in this folder, which the node's card does not list.
   const running = (await readChainState(home))?.own ?? [];
   return {
     network: network.name,

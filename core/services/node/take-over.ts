@@ -1,4 +1,8 @@
-/** Finds what a company's or founder's folder already fixes when it becomes a node. */
+/**
+ * An existing folder with a company's authority (key service), or with a whole network, can be turned into a node, which runs all of the
+ * company's services together.
+ * This module finds what the new node must keep from that folder: the authority's name and keys, and the ports that are in use.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
@@ -11,11 +15,14 @@ import { readServiceDescription, type ServiceDescription } from '../hosting/serv
 import { authorityKeysIn } from './homes.ts';
 
 export interface PresentAuthority extends AuthorityCard {
-  /** A network's only authority was named after the network, so its company may choose another name. */
+  /** Set if this is the network's only authority. It was then named after the network, so its company may choose another name. */
   readonly isSole?: boolean;
 }
 
-/** Returns the card of the authority in `home`, if there is one. @throws AppError `NODE_SETTINGS_INVALID`, `HOME_*` */
+/**
+ * Returns the card (name, URL and public keys) of the authority in `home`, if there is one.
+ * @throws AppError `NODE_SETTINGS_INVALID`, `HOME_*`
+ */
 export async function presentAuthority(home: string, lock: DocumentLock): Promise<PresentAuthority | undefined> {
   if (await HomeStore.exists(home)) throw homeExists(home);
   const file = await textIn(join(home, 'pkg', 'network.json'));
@@ -36,7 +43,10 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   );
 }
 
-/** Returns the ports that the services in `home` keep. In a founded node, the first validators use the node's port for their peers. */
+/**
+ * Returns the ports that the services in `home` keep.
+ * In a node created with `node up --found`, the original validators give up their peer ports, and use the node's port instead.
+ */
 export async function portsInUse(home: string, isFounded: boolean): Promise<number[]> {
   return (await servicesIn(home)).flatMap((description) => {
     const hasPeerPort = description.service === 'validator' && !isFounded;

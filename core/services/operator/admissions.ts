@@ -1,4 +1,8 @@
-/** Makes an operator's admissions, and writes their invitations (docs/spec/admissions.md). The company keeps no secret of them. */
+/**
+ * Lets an operator invite a new member.
+ * The invitation file contains an admission, a one-time secret that counts as the operator's approval in advance (docs/spec/admissions.md).
+ * The company's authority service stores only the matching public key, so the company keeps no copy of the secret.
+ */
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';

@@ -1,11 +1,14 @@
-/** Opens the operator's home of a network for one piece of work. */
+/** Lets a command act as a network's operator: opens the operator's home, runs one piece of work, and closes the home again. */
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { closing } from '../hosting/open-home.ts';
 import { companyNetwork, renewedNetwork } from '../network/renewal.ts';
 import { type NetworkOperator, openNetworkOperator } from './operator.ts';
 
-/** Looks for a newer network file if another company may have published one. */
+/**
+ * Returns the network of the company in `home`.
+ * If the network has other companies, first checks whether they have published a newer network file.
+ */
 export async function latestNetwork(home: string): Promise<Network> {
   const { network } = await companyNetwork(home);
   return (network.authorities?.members.length ?? 1) > 1 ? (await renewedNetwork(home)).network : network;

@@ -1,4 +1,7 @@
-/** Gives an auditor access to the chain of the operator's node. The secret goes only into the auditor's file. */
+/**
+ * Gives an auditor, who need not be a member, read access to a closed network's chain at the operator's node.
+ * The node stores the auditor's public key. The private key is written only to the access file that the auditor receives.
+ */
 import { existsSync } from 'node:fs';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
@@ -13,7 +16,10 @@ import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { ownNodeCard } from '../company/node-folder.ts';
 import { companyNetwork } from '../network/renewal.ts';
 
-/** @throws AppError `ACCESS_FILE_EXISTS`, `AUDITORS_FULL`, `NODE_MISSING`, `SERVICE_*` */
+/**
+ * Registers the auditor, and writes the access file to `path`.
+ * @throws AppError `ACCESS_FILE_EXISTS`, `AUDITORS_FULL`, `NODE_MISSING`, `SERVICE_*`
+ */
 export async function addAuditor(home: string, own: AuthorityOperatorClient, { path, ...order }: OperatorRequest<'ownNetwork.addAuditor'>) {
   if (existsSync(path))
     throw new AppError('ACCESS_FILE_EXISTS', {

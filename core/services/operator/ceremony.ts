@@ -1,4 +1,8 @@
-/** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
+/**
+ * Lets an operator begin, finish and cancel a ceremony, the Groth16 trusted setup in which members jointly create new proving keys.
+ * Its phase 1 (Powers of Tau) can be replaced by a finished file, and its phase 2 makes one key for each circuit.
+ * The operator's own authority service hosts the ceremony and does the long computations.
+ */
 import { dirname } from 'node:path';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
@@ -52,7 +56,10 @@ export class CeremonyOperator {
     return (await findCeremony((await renewedNetwork(this.#home)).network))?.open ?? null;
   }
 
-  /** @throws AppError `CEREMONY_*`, `FILE_NOT_READABLE`, `NETWORK_NOT_UPGRADED`, `SERVICE_*` */
+  /**
+   * Opens a ceremony, after uploading the phase 1 file if there is one.
+   * @throws AppError `CEREMONY_*`, `FILE_NOT_READABLE`, `NETWORK_NOT_UPGRADED`, `SERVICE_*`
+   */
   async begin({ file: path, isRehearsal = false }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
     const { network } = await renewedNetwork(this.#home);
     requireUpgraded({ network });
@@ -117,7 +124,7 @@ export class CeremonyOperator {
   }
 }
 
-/** @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */
+/** Returns the hash and size of a ceremony's file. @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */
 export async function measured(path: string): Promise<CeremonyFile> {
   const handle = await openForReading(path);
   const facts = await handle.stat().finally(() => handle.close());

@@ -1,4 +1,7 @@
-/** Lets an operator propose a ceremony among the nodes, or give it up. The authorities hold it (core/services/authority/ceremony). */
+/**
+ * Lets an operator propose or cancel a ceremony, the trusted setup that creates new proving keys, in which each company's node contributes
+ * automatically. Once the companies have approved, their authority services carry it out (core/services/authority/ceremony).
+ */
 import type { z } from 'zod';
 import { checkPowers } from '../../adapters/ceremony/ceremony.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -18,7 +21,7 @@ import { companyNetwork } from '../network/renewal.ts';
 import { measured } from './ceremony.ts';
 
 /**
- * Returns null if these companies have held their ceremony. Safe to repeat.
+ * Proposes the ceremony, and returns its progress. Returns null if the current companies have already held one. Safe to repeat.
  * @throws AppError `CEREMONY_*`, `PLAN_*`, `FILE_NOT_READABLE`, `CHAIN_*`, `SERVICE_*`
  */
 export async function proposeNodeCeremony(
@@ -47,7 +50,7 @@ async function post<Value>(home: string, own: AuthorityOperatorClient, route: st
   try {
     return await own.connection.requestJson(request, schema);
   } catch (error) {
-    // The node was not restarted after the update.
+    // A missing route means that our node still runs an older release, because it was not restarted after the update.
     if (isAppError(error, 'NOT_FOUND')) throw nodesTooOld((await ownNodeCard(home)).authority.name);
     throw error;
   }

@@ -1,6 +1,8 @@
 /**
- * Implements the operator's actions: approve or refuse applicants, send coins from the treasury, change validators and list blocks.
- * To revoke a member, the PKG signs revocations. These take effect only on the chain, so the operator also submits them there.
+ * Implements the actions of a network's operator: approve or refuse applicants, send coins from the treasury, change validators and list
+ * blocks.
+ * To revoke a member, the company's key service (PKG) signs a revocation for each of the member's pseudonyms (accounts).
+ * These take effect only on the chain, so the operator also submits them there.
  * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
  */
 
@@ -54,8 +56,9 @@ export type OperatedApplication = ApplicationList['applications'][number];
 export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
 
 /**
- * After the hand-over, `fund`, `changeValidators` and a revocation need the approval of a majority of the authorities.
- * Until that majority has approved, they throw `AUTHORITIES_WAITING`.
+ * The operator's actions.
+ * After the hand-over, in which the network's creator passes control to the companies' authorities, `fund`, `changeValidators` and a
+ * revocation need the approval of a majority of those authorities. Until that majority has approved, they throw `AUTHORITIES_WAITING`.
  */
 export type NetworkOperator = ReturnType<typeof operate>;
 
@@ -200,7 +203,8 @@ async function changeValidators(
   const survey = await surveyNetwork(network);
   requireBlocksAfter(survey.groups.flat(), present, validators, change);
   const order = orderFor(network.chain.genesisHash as Hex, now, validators);
-  // Take the median, because one validator's false height must not prevent its replacement. Each answer counts once.
+  // Use the median height, because one validator's false report must not prevent its replacement.
+  // Count only validators that responded themselves, so that each response counts once.
   const heights = survey.groups
     .flat()
     .filter(({ url }) => url !== null)

@@ -1,7 +1,7 @@
 /**
- * Sends an operator's payments, revocations and validator changes. Before the hand-over, they are transactions of the operator's account.
- * After the hand-over, they are proposals that a majority of the authorities must approve.
- * The methods then throw `AUTHORITIES_WAITING` until enough authorities have approved.
+ * Sends an operator's payments, revocations and validator changes. How they are sent depends on the hand-over, in which the network's
+ * creator passes control to the authorities of the companies that run it. Before the hand-over, they are transactions of the operator's
+ * account. Afterwards they are proposals, and the methods throw `AUTHORITIES_WAITING` until a majority of the authorities has approved.
  */
 
 import { Wallet } from 'ethers';
@@ -101,7 +101,10 @@ export class OperatorPowers {
     for (const pseudonym of (await pkg.pseudonyms(authority.signer))[applicationId] ?? []) await this.revokePseudonym(pseudonym);
   }
 
-  /** Needs no record of the pseudonym's member. A sole authority is its own majority. */
+  /**
+   * Revokes one pseudonym (a member's account), even if our authority does not know its member.
+   * If the network has only one authority, its signature counts as the majority.
+   */
   async revokePseudonym(pseudonym: Hex): Promise<void> {
     const { provider, network, authority } = this.#parts;
     const registry = network.contracts.entityRegistry;

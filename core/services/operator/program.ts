@@ -1,4 +1,7 @@
-/** An operator's program. It handles the table in core/operations/operator.ts, for the app and for commands. */
+/**
+ * Implements the operations that a network's operator can call, which are declared in core/operations/operator.ts.
+ * The desktop app and the command line are the two hosts of this program, and both use these handlers.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,17 +58,20 @@ type OperatorHandlers = {
   ) => Promise<DeepReadonly<OperatorResponse<Name>>>;
 };
 
-/** The host validates requests, and closes `operator` at its end. Handlers load what few calls need, so commands start quickly. */
+/**
+ * Creates the handlers. The host must validate requests, and close the returned `operator` when it stops.
+ * Rarely needed modules are imported on demand, so commands start quickly.
+ */
 export function openOperatorProgram({ home, lock, signal, peer, network, log }: OperatorHost) {
   const operator = new SharedResource(async () => (await import('./operator.ts')).openNetworkOperator(home, await network(), lock));
   routeToOwnNode(home);
   let keys: OperatorKeys | undefined;
   let genesis: GenesisDocument | undefined;
 
-  /** Works before the authority has joined a network, too. */
+  /** Connects to the company's own authority service. This also works before it has joined a network. */
   async function ownAuthority() {
     keys ??= await readOperatorKeys(home, lock);
-    // A node's authority can move while this program runs.
+    // Do not cache the client, because the authority's address can change while this program runs.
     return connectAuthority(home, keys.decisionKey);
   }
 
@@ -81,7 +87,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     return operator.whileClosed(() => change.publishCheckpoint(home, lock));
   }
 
-  /** Returns the failure, if there is one. The first checkpoint is left to the operator, because everybody must update before it. */
+  /**
+   * Publishes a new checkpoint (the block from which programs verify the chain) after the validators have changed.
+   * Returns the error if that fails. The first checkpoint is never published automatically, because everybody must update before it.
+   */
   async function advanceCheckpoint() {
     try {
       if ((await networkIn(home)).network.checkpoint !== undefined) await publishCheckpoint();
@@ -139,7 +148,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         context.onProgress({ step: 'network-proving-keys', fraction });
       };
       return proposeFounding({ ...order, ...own, signal: context.signal, onProvingKeys }).catch(async (error: unknown) => {
-        // The founding has ended, before or during this call.
+        // Ignore the error if the founding was completed before or during this call.
         if (isAppError(error) && (await isFoundedWith(home, order.addresses))) return null;
         throw error;
       });
@@ -152,7 +161,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
     'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(), id as Hex, context),
 
-    // Commands print no addresses, and a PKG of version 1 does not list them.
+    // For a command, skip the members' account addresses. Commands do not print them, and a version 1 key service cannot list them.
     'ownNetwork.applications': (_, { isCommand }) =>
       operator.use(async (open) => {
         const applications = await (isCommand ? open.applications() : open.members());
@@ -311,7 +320,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         (split ?? (await mustSplit())) ? (await import('./changes/pkg-split.ts')).splitPkg : changeAuthorities;
       const propose = () => operator.whileClosed(() => apply(home, lock, change, signal));
       const first = await propose();
-      // The first call may only report an earlier renewal. A repeated command asks for that report, but a window wants a new renewal.
+      // The first call may only report that an earlier renewal of the key shares has finished.
+      // That suits a repeated command, but a user of the app wants a new renewal, so propose again.
       const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
       return changed;
     },
@@ -341,7 +351,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
   return { handlers, operator };
 }
 
-/** A window always names a host. Its loopback host means what a command without `--host` means. */
+/**
+ * Returns the public host name, or undefined for a service on this machine only.
+ * The app always sends a host, so a loopback host from the app means the same as a command without `--host`.
+ */
 function publicHost({ host }: { readonly host?: string | undefined }, { isCommand }: CallContext): string | undefined {
   return !isCommand && loopbackHosts.includes(host ?? '') ? undefined : host;
 }

@@ -1,4 +1,7 @@
-/** Shows proposals to the operator, and adds the operator's reason to a new one. */
+/**
+ * When several companies run a network, one company proposes an action, such as a payment, and the others approve or refuse it.
+ * This module prepares such proposals for display, with the companies' comments, and attaches our operator's reason to a new proposal.
+ */
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { isHex } from '../../base/bytes.ts';
@@ -9,7 +12,7 @@ import type { Approval } from '../../sharing/authorities/approvals.ts';
 export function viewOfProposal(approval: Approval): ProposalView {
   const { id, words, proposer, signed, needed, untilMs, state, outcome, comments = [], awaited = [] } = approval;
   const remarks: LocalizedText[] = outcome === undefined ? [] : [outcome];
-  // JSON's quotes keep another company's text from passing for a statement of this program.
+  // Quote another company's text as JSON, so that it cannot be mistaken for a statement of this program.
   const quoted = JSON.stringify;
   for (const { company, isRefusal, reason, member } of comments) {
     if (member !== undefined && member !== approval.member)
@@ -23,7 +26,7 @@ export function viewOfProposal(approval: Approval): ProposalView {
   return { id, words, proposer, signed, waitsFor, needed, untilMs, state, remarks };
 }
 
-/** Waits for an action. If the action leaves a proposal open, the other companies see `reason` beside it. */
+/** Waits for `action`. If the action's proposal still needs approvals, attaches `reason` to it for the other companies to see. */
 export async function withReason<Result>(authority: AuthorityOperatorClient, reason: string, action: Promise<Result>): Promise<Result> {
   try {
     return await action;

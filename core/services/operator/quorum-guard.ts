@@ -1,4 +1,7 @@
-/** Refuses a change of validators that would halt the chain. The operator could not undo it, because an order needs a new block. */
+/**
+ * Refuses a change of validators that would leave too few running validators to make blocks.
+ * The operator could not undo such a change, because undoing it needs a new block too.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';
@@ -16,7 +19,8 @@ export function requireBlocksAfter(
   change: ValidatorChange,
 ): void {
   const running = members.filter(({ state }) => state === 'running');
-  // A validator that has just caught up votes while it is still reported as behind. So a quorum that seems lost may well make blocks.
+  // If the running validators alone are no quorum, count all reachable ones.
+  // A validator that has just caught up already votes while it is still reported as behind.
   const voters = makesBlocks(present, running) ? running : members.filter(({ state }) => state !== 'unreachable');
   const remaining = voters.filter(({ key }) => change.kind !== 'replace' || key !== change.by.key);
   if (!makesBlocks(present, voters) || makesBlocks(changed, remaining)) return;

@@ -1,6 +1,7 @@
 /**
- * Builds the operator's monthly statements, which show how much each member owes or is owed.
- * The operator can mark a member's total as paid outside the network. The operator's home stores these marks in a sealed document.
+ * Members trade in the network's coins, and settle in real money outside Vouchsafe.
+ * This module builds the operator's monthly statements, which show how much each member owes or is owed.
+ * The operator can mark a member's total as paid, and these marks are stored in an encrypted document in the operator's home.
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -56,7 +57,7 @@ interface SettlementPorts<Payment extends TradePayment> {
   members(): Promise<readonly SettledMember[]>;
   confirmedNames(): Promise<SettlementView['confirmed']>;
   payments(span: MonthSpan): Promise<readonly Payment[]>;
-  /** Returns the equal payments of each day as one. Totals need no more. */
+  /** Returns the payments, with equal payments of the same day merged into one. That is enough detail for totals. */
   dailyPayments(span: Partial<MonthSpan>): Promise<readonly TradePayment[]>;
   entryViews(entries: readonly Entry<Payment>[]): Promise<EntryView[]>;
 }
@@ -130,14 +131,17 @@ export class Settlement<Payment extends TradePayment> {
     };
   }
 
-  /** @throws AppError `SETTLEMENT_NOT_NEEDED` */
+  /**
+   * Returns the texts that are printed on statements: the issuer, the closing and the recipients.
+   * @throws AppError `SETTLEMENT_NOT_NEEDED`
+   */
   async letterhead(): Promise<Letterhead> {
     const { hasOwnChain, documents } = this.#ports;
     if (!hasOwnChain) throw noSettlement();
     return (await documents.load(letterheadDocument))?.letterhead ?? { issuer: '', closing: '', recipients: {} };
   }
 
-  /** An empty text removes the stored one. */
+  /** Updates the letterhead. An omitted text is kept, and an empty text removes the stored one. */
   setLetterhead(change: LetterheadChange): Promise<void> {
     return this.#mutex(async () => {
       const stored = await this.letterhead();

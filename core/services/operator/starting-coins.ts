@@ -1,8 +1,8 @@
 /**
- * Pays the starting coins that the operator grants when approving a member.
- * This module sends the coins once the member has enrolled, which may be days after the approval.
- * If the authorities hold the treasury, the module leaves the payment to the operator's authority.
- * Invariant: the module stores a signed transfer before it sends the transfer, so a crash never causes a double payment.
+ * Pays the starting coins, the initial balance that the operator grants when approving a member.
+ * The coins are sent once the member has enrolled an account, which may be days after the approval.
+ * If the companies' authority services control the treasury, the operator's authority makes the payment instead.
+ * Invariant: a signed transfer is stored before it is sent, so a crash never causes a double payment.
  */
 
 import { z } from 'zod';
@@ -76,7 +76,10 @@ export class StartingCoins {
     return (await this.#ports.documents.load(promiseDocument(applicationId)))?.isSent === false;
   }
 
-  /** Returns the first of these members that enrols or loses its approval. It outlasts a restart of the PKG, and needs no open home. */
+  /**
+   * Waits until one of these members enrols or loses its approval, and returns its id.
+   * The wait continues if the key service restarts, and needs no open home.
+   */
   awaitEnrolment(applicationIds: readonly Hex[], signal: AbortSignal): Promise<Hex> {
     const pace = { everyMs: POLL_MS, signal };
     return poll(async () => {

@@ -1,7 +1,8 @@
 /**
  * Sends coins from the operator's own account.
- * Invariant: a transfer is stored before it is sent, and stays stored until the operator has its outcome. So a repeat never pays twice.
- * The outbox does not fit here: it would finish the transfer along with another step, and then take the repeat for a new payment.
+ * Invariant: a transfer is stored before it is sent, and stays stored until the operator has its outcome, so repeating an interrupted
+ * command never pays twice. The usual `Outbox` for transactions is unsuitable here.
+ * It could finish the transfer during another step, and would then treat the repeated command as a new payment.
  */
 import { z } from 'zod';
 import { transactionFailed } from '../../adapters/chain/ethers-transaction-sender.ts';
@@ -26,7 +27,7 @@ export interface TransferPorts {
   deliver(transfer: SignedTransaction, signal: AbortSignal | undefined, store: Replacing['store']): Promise<TransactionFate>;
 }
 
-/** Names a payment in the name of a document. */
+/** Returns the part of a document's name that identifies a payment by its recipient and amount. */
 export const paymentName = (to: Hex, wei: bigint): string => `${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
 const documentOf = (to: Hex, wei: bigint) => transferDocument(paymentName(to, wei));
 

@@ -1,9 +1,9 @@
-/** Shows and changes the webhook that the operator's own authority posts to. */
+/** Lets an operator view and change the webhook to which the company's authority service posts notifications about the network's health. */
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type WebhookChange, type WebhookView, webhookView } from '../../operations/webhook.ts';
 
-/** @throws AppError `WEBHOOK_*`, `SERVICE_*` */
+/** Applies `change` if it is given, and returns the webhook's status. @throws AppError `WEBHOOK_*`, `SERVICE_*` */
 export function webhookAt({ connection, signer }: AuthorityOperatorClient, change?: WebhookChange): Promise<WebhookView> {
   const request = change === undefined ? { method: 'GET' } : { method: 'POST', value: change, isSlow: true };
   return connection.requestJson({ ...request, path: '/v3/webhook', signer }, webhookView).catch((error: unknown) => {

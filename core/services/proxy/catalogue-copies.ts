@@ -1,4 +1,8 @@
-/** Copies listings with their previews, catalogue entries and terms of use from other proxies. Each passes the checks of an upload. */
+/**
+ * Storage nodes (proxies) replicate each other's content.
+ * This module tells the copier (copier.ts) how to copy what buyers browse: catalogue entries, listings (datasets or feeds with a price),
+ * their previews, and terms of use. The other proxy is not trusted, so each item passes the same checks as an upload.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import { previewHash } from '../../dataset/table/preview.ts';
 import { entityRoles } from '../../sharing/chain-reader.ts';
@@ -34,7 +38,8 @@ export function entryCopies(options: CatalogueCopyOptions, signal: AbortSignal):
       const entry = await client.entry(id, signal);
       if (entry === null) return 'absent';
       if (entry.datasetId !== id || entry.serial < revision || !(await isOwnersEntry(options, entry))) return 'invalid';
-      // The withdrawal of a deleted dataset still overrules its entry at other proxies.
+      // For a deleted dataset, store only a withdrawal (an entry with empty text), because it overrules the old entry that other proxies
+      // may still have.
       if (entry.words === '' || !orders.has(id)) storeEntry(options, entry);
       return 'settled';
     },
@@ -72,14 +77,17 @@ export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal
       const listing = storedListing(database, id, revision);
       const hash = listing && (await checkedHash(listing, box));
       if (!listing || !hash) return 'invalid';
-      // The owner may have sent a version or a preview meanwhile.
+      // Check again, because the owner may have sent a newer version or a preview during the download.
       if (need(id, revision) === 'missing') storeListingPreview(options, listing, hash, box);
       return 'settled';
     },
   };
 }
 
-/** Returns the hash of a preview if its listing names it. The hash is empty for an unlisted listing, whose readers alone can check it. */
+/**
+ * Returns the preview's hash if it matches the hash in its listing, and otherwise null.
+ * Returns an empty hash for an unlisted listing, which is encrypted, so only its readers can check the preview.
+ */
 async function checkedHash(signed: SignedListing, box: Uint8Array): Promise<Hex | null> {
   if (signed.sealed) return '0x';
   const text = await openWithLink({ listingId: signed.listingId, secret: null }, 'listing-preview', box);

@@ -1,6 +1,7 @@
 /**
- * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/spec/catalogue.md).
- * Only members and other proxies can read the catalogue and the terms.
+ * Stores and serves the catalogue and the owners' terms of use at a storage node, or proxy (docs/spec/catalogue.md).
+ * A catalogue entry is an owner's signed JSON description of a dataset, stored in the field `words`.
+ * An entry with empty text withdraws the dataset. Only members and other proxies can read the catalogue and the terms.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -103,7 +104,10 @@ export function storedTerms(database: DatabaseSync, hash: string): string | unde
   return database.prepare('SELECT text FROM terms WHERE hash = ?').get(hash)?.text as string | undefined;
 }
 
-/** Nobody signs terms. A copy therefore counts against the proxy that it came from, and takes no room from members. */
+/**
+ * Stores terms of use that were copied from another proxy. Terms are unsigned, so their owner is unknown.
+ * The copy therefore counts against a quota for that proxy, not against any member's.
+ */
 export function storeCopiedTerms({ database, limits }: CatalogueStore, signingKey: Hex, text: string): void {
   const source = `proxy ${signingKey}`;
   const copied = Number(database.prepare('SELECT COUNT(*) AS count FROM terms WHERE owner = ?').get(source)?.count);

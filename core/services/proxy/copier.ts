@@ -1,6 +1,8 @@
 /**
- * Reads the inventories of the other proxies, and copies what this one lacks (docs/spec/nodes.md).
- * Invariants: in each round, the deletions of all peers come before any data. Each peer gets a limited turn, because it may lie or stall.
+ * Replicates data between storage nodes (proxies). In each round, the copier reads the inventory of every other proxy, its list of stored
+ * items, and copies the items that this proxy lacks (docs/spec/nodes.md).
+ * Invariants: in each round, the deletions from all peers are processed before any data is copied.
+ * Each peer gets only a limited turn, because it may lie or stall.
  */
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
@@ -20,9 +22,15 @@ export interface Peer {
 
 /** How one kind of item is copied. */
 export interface CopyKind {
-  /** Asks no peer. An item is `settled` if the proxy has it or must not have it, and `early` until it can be checked. */
+  /**
+   * Decides, without asking a peer, whether the item must be copied.
+   * It is `settled` if this proxy has it or must not have it, and `early` if it cannot be checked yet.
+   */
   need(item: InventoryItem): Promise<'settled' | 'early' | 'missing'>;
-  /** Fetches, checks and stores a missing item. It is `absent` if the peer does not have it, and `outdated` if it has moved on. */
+  /**
+   * Fetches, checks and stores a missing item.
+   * The result is `absent` if the peer does not have the item, and `outdated` if the item has changed since it was listed.
+   */
   copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'outdated' | 'invalid'>;
 }
 
@@ -39,13 +47,13 @@ const TURN_MS = 20_000;
 const TURN_FAILURES = 10;
 /** An item that nobody serves is set aside after this many attempts, which take 30 days. */
 const ATTEMPTS_MAX = 730;
-/** A retired peer that has been unread for this many rounds is asked only once in as many. */
+/** If a retired peer has been unreachable for this many rounds, it is asked only once every that many rounds. */
 const RETIRED_ROUNDS = 30;
 const absentCodes: readonly ErrorCode[] = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN', 'PROXY_LISTING_UNKNOWN'];
 
 export class Copier {
   readonly #options: CopierOptions;
-  /** The run of each peer that has answered since this proxy started. */
+  /** The run id of each peer that has responded since this proxy started. A peer gets a new run id whenever it restarts. */
   readonly #runs = new Map<Hex, Hex>();
   /** For each peer whose inventory cannot be read, the number of rounds since the last success. */
   readonly #failedRounds = new Map<Hex, number>();
@@ -54,7 +62,7 @@ export class Copier {
     this.#options = options;
   }
 
-  /** Returns the peers whose inventory it has read to the end. */
+  /** Runs one round of copying. Returns the peers whose inventory was read to the end. */
   async round(peers: readonly Peer[]): Promise<Peer[]> {
     const isRead = await Promise.all(peers.map((peer) => this.#tryReading(peer)));
     for (const peer of peers) await this.#takeTurn(peer, true);
@@ -75,7 +83,7 @@ export class Copier {
       this.#failedRounds.delete(peer.signingKey);
       return isRead;
     } catch (error) {
-      // One failure is normal while a network starts. An outage is logged once.
+      // Log only the second consecutive failure. One failure is normal while a network starts, and an outage should be logged only once.
       if (failed === 1 && !signal.aborted) log({ event: 'inventory-unread', data: { node: peer.url, reason: String(error) } });
       return false;
     }
@@ -111,7 +119,7 @@ export class Copier {
     const { queue, log, signal } = this.#options;
     const untilMs = performance.now() + TURN_MS;
     for (let failures = 0; failures < TURN_FAILURES && performance.now() < untilMs; ) {
-      // Many items need no input or output, and would keep the members' requests waiting.
+      // Yield to the event loop. Many items need no input or output, so this loop could otherwise block the members' requests.
       await new Promise(setImmediate);
       signal.throwIfAborted();
       const item = queue.next(peer.signingKey, isDeletion);
@@ -144,7 +152,7 @@ export class Copier {
     if (kind === undefined) return 'settled';
     const need = await kind.need(item);
     if (need !== 'missing') return need;
-    // A deletion carries its mark, so it needs nothing from the peer.
+    // A deletion can be processed even if the peer is offline, because its inventory item already contains the owner's signature.
     if (item.kind !== 'deletion' && this.#failedRounds.has(peer.signingKey)) return 'away';
     try {
       return await kind.copy(item, peer);

@@ -1,4 +1,8 @@
-/** Runs a proxy's copying and file checks in the background, and reports their state. Only the proxies of the newest market copy. */
+/**
+ * Runs two background tasks of a storage node (proxy): copying missing data from the other proxies, and checking stored files for damage.
+ * Also serves their status, which operators use to decide whether a node can be switched off.
+ * A retired proxy, one that the newest market contract does not list, copies nothing.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -35,9 +39,12 @@ type CopiesOptions = Copying &
   SaleMarket & { readonly keys: ProxyKeys; readonly artifactsFolder: string | undefined; readonly scheduler: ServiceScheduler };
 
 const ROUND_MS = 10_000;
-/** A round that copies a large file, or hangs, does not see what the peers have received meanwhile. */
+/**
+ * The status is stale after this time, because a round that copies a large file, or hangs, does not see what the peers have received
+ * meanwhile.
+ */
 const STATUS_LIFETIME_MS = 60_000;
-/** An owner waits ten seconds for a receipt. */
+/** How long an offer waits for an urgent copy. The owner's request for the proxy's receipt times out after ten seconds. */
 const URGENT_WAIT_MS = 5000;
 const URGENT_COPIES_MAX = 8;
 
@@ -71,17 +78,17 @@ export class ProxyCopies {
     this.#status = this.#statusOf(0, this.#peers());
   }
 
-  /** An old status counts every peer as unread, so nobody switches off because of it. */
+  /** The status of copying. A stale status reports every peer as unread, so that no operator relies on it to switch off a node. */
   get status(): CopyStatus {
     if (performance.now() - this.#statusAtMs > STATUS_LIFETIME_MS) this.#setStatus(this.#status.serial, this.#peers());
     return this.#status;
   }
 
-  /** Adds the route of the status, and works for as long as `app` listens. */
+  /** Adds the status route, and schedules the background tasks. */
   attach(app: FastifyInstance): void {
     app.get('/v2/copies', async () => ({ version: 2, ...this.status }));
     app.addHook('onClose', () => Promise.all(this.#urgent.values()));
-    // A round repairs what the check before it has found.
+    // Both tasks share one queue, so a round of copying repairs the damage that the preceding check has found.
     const pool = createQueue();
     this.#options.scheduler.repeat('file-check-failed', ROUND_MS, (signal) => checkNextFiles(this.#options, signal), { pool });
     this.#options.scheduler.repeat('copy-failed', ROUND_MS, () => this.#round(), { pool });

@@ -1,6 +1,8 @@
 /**
- * Stores the items that other proxies have listed and this one lacks. Each peer has its own rows, so it can crowd out only its own.
- * Invariant: a page's items and the cursor after them are stored together, so neither a crash nor a restore skips an item.
+ * The persistent work queue for replication between storage nodes (proxies).
+ * It holds the items that other proxies list in their inventories and that this proxy lacks, and a cursor for each inventory.
+ * Each peer has its own limited set of rows, so it cannot crowd out another peer's items.
+ * Invariant: a page's items and the cursor after them are stored in one transaction, so neither a crash nor a restore skips an item.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { inTransaction } from '../../adapters/home/service-database.ts';
@@ -24,8 +26,8 @@ CREATE TABLE copy_queue (
 CREATE INDEX copy_queue_due ON copy_queue (peer, kind = 'deletion', due_ms)`;
 
 /**
- * Added in version 9. `kinds` are those that the reader knew, because it has skipped all others.
- * `overflow_ms` is the time at which the first of too many unconfirmed items was dropped.
+ * Added in version 9. `kinds` lists the kinds of item that this proxy knew when it read the inventory, because it skipped all others.
+ * `overflow_ms` is the time at which it first had to drop unconfirmed items.
  */
 export const copyCursorSchema = `
 CREATE TABLE copy_cursor (
@@ -38,7 +40,10 @@ CREATE TABLE copy_cursor (
 
 const NEVER_MS = Number.MAX_SAFE_INTEGER;
 const PEER_ROWS_MAX = 250_000;
-/** Any owner can upload headers without a record. They must not fill a peer's rows. */
+/**
+ * The limit on a peer's unconfirmed items, those with `missing` = 0.
+ * Any owner can upload dataset headers that have no record on the chain, and these must not fill the queue.
+ */
 const PEER_UNCONFIRMED_MAX = 10_000;
 const RETRY_MS = { first: 5000, most: 3600_000 };
 
@@ -58,13 +63,16 @@ export class CopyQueue {
     this.#kinds = kinds.toSorted().join();
   }
 
-  /** Returns undefined if the peer's inventory must be read from its beginning. */
+  /** Returns how far the peer's inventory has been read, or undefined if it must be read from the beginning. */
   cursor(peer: Hex): InventoryCursor | undefined {
     const stored = this.#database.prepare('SELECT run, position FROM copy_cursor WHERE peer = ? AND kinds = ?');
     return stored.get(peer, this.#kinds) as InventoryCursor | undefined;
   }
 
-  /** Items that were set aside do not count, because only adding a page trims them. */
+  /**
+   * Returns whether the queue can take another page from this peer.
+   * Items that were set aside do not count, because they are trimmed only when a page is added.
+   */
   hasRoom(peer: Hex): boolean {
     const waiting = this.#database.prepare('SELECT COUNT(*) AS count FROM copy_queue WHERE peer = ? AND due_ms < ?');
     return Number(waiting.get(peer, NEVER_MS)?.count) < PEER_ROWS_MAX;
@@ -89,21 +97,24 @@ export class CopyQueue {
     });
   }
 
-  /** Forgets the peer's cursor when its dropped items are due for a retry. Reading again also brings back what was set aside. */
+  /**
+   * Deletes the peer's cursor an hour after items had to be dropped, so that its inventory is read again.
+   * That also brings back the items that were set aside.
+   */
   rewindAfterOverflow(peer: Hex): void {
     const rewind = this.#database.prepare('DELETE FROM copy_cursor WHERE peer = ? AND ABS(? - overflow_ms) >= ?');
     if (rewind.run(peer, this.#clock.nowMs(), RETRY_MS.most).changes === 0) return;
     this.#database.prepare('DELETE FROM copy_queue WHERE peer = ? AND due_ms = ?').run(peer, NEVER_MS);
   }
 
-  /** Makes the peer's missing items due, and those that were set aside. New items still come first. */
+  /** Schedules an immediate retry of the peer's missing items, and of those that were set aside. New items still come first. */
   retryFailed(peer: Hex): void {
     this.#database
       .prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > 1 AND (missing OR due_ms = ?)')
       .run(peer, NEVER_MS);
   }
 
-  /** Makes the items due that were postponed while the clock was ahead. */
+  /** Schedules an immediate retry of the items that were postponed while the clock was wrongly ahead. */
   retryAfterClockJump(peer: Hex): void {
     this.#database
       .prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > ? AND due_ms < ?')

@@ -1,4 +1,7 @@
-/** Creates the home of a new proxy. Also writes `proxy.json`, the file that the operator needs to add the proxy to a network. */
+/**
+ * Creates the home of a new storage node (proxy).
+ * Also writes `proxy.json`, the file with its URL and public keys that the operator needs to add the proxy to a network.
+ */
 
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -24,8 +27,8 @@ export const proxyFileSchema = z.object({
   version: z.literal(1),
   networkSigner: hexOfLength(32),
   /**
-   * Identifies the network.
-   * `networkSigner` cannot identify the network, because after the hand-over the operator of any company may sign the network file.
+   * Identifies the network. `networkSigner` cannot do that, because once several companies control the network, the operator of any of them
+   * may sign the network file.
    */
   parametersHash: hexOfLength(32),
   proxy: marketProxy.omit({ index: true }),

@@ -1,4 +1,7 @@
-/** Remembers which stored files are lost or have wrong bytes. The proxy signs no receipt for them, and takes a new upload or copy. */
+/**
+ * Records which files of a storage node (proxy) are lost or corrupted.
+ * For such a file, the proxy signs no receipt (its promise to deliver the data), and accepts a new upload or a copy from another proxy.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hex } from '../../base/bytes.ts';
 
@@ -35,7 +38,7 @@ export class DamagedFiles {
     return this.get(sha256) !== undefined;
   }
 
-  /** Returns false if the damage is known, or if the file was deleted. */
+  /** Marks a file as damaged. Returns false if the damage is already known, or if the file was deleted. */
   add(sha256: Hex): boolean {
     return (
       this.#database.prepare('INSERT OR IGNORE INTO damaged_file SELECT sha256 FROM ciphertext WHERE sha256 = ?').run(sha256).changes > 0

@@ -1,6 +1,7 @@
 /**
- * Copies deletions, headers and encrypted files from other proxies, and repairs damaged files.
- * Invariants: a copy matches its record on the chain, and counts against its owner's quota.
+ * Lets a storage node (proxy) copy datasets and their owners' deletion orders from other proxies, and repair its damaged files from them.
+ * A dataset consists of an encrypted file and a header, which holds the file's encrypted key.
+ * Invariants: a copy matches the dataset's record on the chain, and counts against its owner's quota.
  * A deleted dataset is copied only while a sale needs it, and is deleted again afterwards.
  */
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -97,7 +98,8 @@ export class DatasetCopies {
     const { engine, network, headers, uploads, orders, deletions, log } = this.#options;
     const { datasetId, owner, headerHash } = record;
     const file = { owner, sha256: record.ciphertextHash, size: Number(record.ciphertextSize) };
-    // An owner can record any hash and size. Such a file is not missing, because nobody has it.
+    // An owner can record any hash and size on the chain.
+    // If the peer has no such file, report it as absent, so that it does not count as a missing copy.
     if ((await peer.client.ciphertextSize(file.sha256, this.#signal)) !== file.size) return 'absent';
     const given = await peer.client.getHeader(headerHash, this.#signal);
     const encoded = { header: toHex(given.header), context: toHex(given.context) };
@@ -106,7 +108,7 @@ export class DatasetCopies {
       if (!(await deletions.mayKeep(record))) return;
       orders.reopen(datasetId);
       if (path !== undefined) await uploads.keepCopy(file, path);
-      // The header goes last, because it puts the dataset into the inventory.
+      // Store the header last, because that adds the dataset to the inventory from which other proxies copy.
       headers.keep(headerHash, owner, encoded);
       log({ event: 'dataset-copied', data: { datasetId, node: peer.url } });
     };
@@ -115,7 +117,7 @@ export class DatasetCopies {
     return 'settled';
   }
 
-  /** Deletes what failed downloads have left. While downloads may resume, it deletes only those of deleted datasets. */
+  /** Deletes the partial files of failed downloads. If `mayResume` is true, deletes only those that belong to deleted datasets. */
   async clearDownloads(mayResume: boolean): Promise<void> {
     const names = (await readdir(this.#folder).catch(unlessMissing)) ?? [];
     for (const name of names.filter((sha256) => !mayResume || this.#options.orders.hasDeletedFile(sha256)))

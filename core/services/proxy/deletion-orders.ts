@@ -1,4 +1,8 @@
-/** Remembers for good which recorded datasets their owners have deleted, so that an old backup cannot upload or offer them again. */
+/**
+ * Stores the orders with which owners have deleted their datasets at a storage node (proxy).
+ * An order is kept permanently, so that an owner's program that was restored from an old backup cannot upload or offer the dataset again.
+ * An order's `mark` is the owner's signature.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -46,7 +50,7 @@ export class DeletionOrders {
     this.#database.prepare('UPDATE deletion SET finished = 1 WHERE dataset_id = ? AND owner = ?').run(datasetId, owner);
   }
 
-  /** Makes the dataset's order run again, if there is one. */
+  /** Marks the dataset's deletion order, if there is one, as unfinished, so that it is carried out again. */
   reopen(datasetId: Hex): void {
     this.#database.prepare('UPDATE deletion SET finished = 0 WHERE dataset_id = ?').run(datasetId);
   }
@@ -74,12 +78,15 @@ export class DeletionOrders {
     return (row?.mark ?? null) as Hex | null;
   }
 
-  /** Call it right before storing something, with no `await` in between. @throws AppError `PROXY_DATASET_DELETED` */
+  /**
+   * Throws if the dataset was deleted. Call it right before storing something, with no `await` in between.
+   * @throws AppError `PROXY_DATASET_DELETED`
+   */
   readonly requireKept = (datasetId: Hex): void => {
     if (this.has(datasetId)) throw deleted();
   };
 
-  /** @throws AppError `PROXY_DATASET_DELETED` */
+  /** Throws if this owner has deleted the file. @throws AppError `PROXY_DATASET_DELETED` */
   readonly requireFileKept = (owner: Hex, sha256: Hex): void => {
     if (this.hasFile(owner, sha256)) throw deleted();
   };

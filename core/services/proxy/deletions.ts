@@ -1,6 +1,8 @@
 /**
- * Deletes a dataset at its owner's order: the ciphertext, the header, the shares, the previews and the catalogue entry.
- * Invariants: the proxy stores the order first, and from then on accepts no upload for the dataset and signs no receipt for it.
+ * Deletes a dataset from a storage node (proxy) at its owner's order: the encrypted file, its header, the key shares of its offers, the
+ * previews and the catalogue entry.
+ * Invariants: the proxy stores the order first.
+ * From then on, it accepts no upload for the dataset, and signs no receipt (a promise to deliver) for it.
  * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
  */
 
@@ -38,7 +40,9 @@ interface DeletionsOptions {
   readonly authenticate: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
-/** The offers whose shares are to go, and for each sale that needs the data the time until which it does. */
+/**
+ * `offerIds` are the offers whose key shares must be deleted. `times` says, for each sale that still needs the data, until when it does.
+ */
 interface Sales {
   readonly offerIds: string[];
   readonly times: bigint[];
@@ -72,17 +76,18 @@ export class ProxyDeletions {
     for (const order of this.#options.orders.unfinished()) {
       if (signal.aborted) return;
       await this.#execute(order);
-      // An order that still waits needs no input or output, and many would keep the members' requests waiting.
+      // Yield to the event loop.
+      // An order that must keep waiting needs no input or output, so many of them could block the members' requests.
       await new Promise(setImmediate);
     }
   }
 
-  /** Takes an order that another proxy has passed on. The caller must have checked its mark. */
+  /** Accepts an order that another proxy has forwarded. The caller must have checked the owner's signature (`mark`). */
   async adopt(asked: DatasetOrder): Promise<void> {
     const { orders, uploads } = this.#options;
     const order = await this.#accept(asked);
     const { owner, ciphertextHash } = order;
-    // A new proxy gets many orders for data that it never had. They need no new block.
+    // A new proxy gets many orders for data that it never had. Finish those at once, without waiting for a new block.
     const hasData = await orders.exclusively(owner, ciphertextHash, async () => {
       if (this.#hasHeader(order) || uploads.holds(owner, ciphertextHash)) return true;
       orders.finish(order);
@@ -98,7 +103,10 @@ export class ProxyDeletions {
     return (await this.#sales(record, 'timeSeconds')).times.length > 0;
   }
 
-  /** An order for a dataset without a record is not stored, because anybody could make up any number of them. */
+  /**
+   * Checks the order's owner, and stores the order.
+   * If the dataset has no record on the chain, the order is not stored, because anybody could make up any number of those.
+   */
   async #accept(asked: DatasetOrder): Promise<DatasetOrder> {
     const { chain, orders, database } = this.#options;
     const record = await chain.dataRecord(asked.datasetId);
@@ -112,13 +120,13 @@ export class ProxyDeletions {
     const order = { ...asked, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
     inTransaction(database, () => {
       orders.add(order);
-      // A withdrawal stays, because it overrules the entry at the proxies that have missed it.
+      // Keep a withdrawal (an entry with empty text), because it overrules the old entry at proxies that have missed it.
       database.prepare("DELETE FROM catalogue WHERE dataset_id = ? AND words <> ''").run(order.datasetId);
     });
     return order;
   }
 
-  /** Returns the time until which the data must stay, or null if it is deleted. */
+  /** Deletes the data and returns null. If a sale still needs the data, returns the time until which it must be kept instead. */
   #execute(order: DatasetOrder): Promise<bigint | null> {
     const { database, uploads, grants, orders, log } = this.#options;
     const { datasetId, owner, headerHash, ciphertextHash } = order;
@@ -140,7 +148,10 @@ export class ProxyDeletions {
     });
   }
 
-  /** An old block can hide a sale, so only a new block and its time allow a deletion. An order that waits for a sale needs no block. */
+  /**
+   * Returns the sales that still need the data. If there seem to be none, waits for a new block and checks again with that block's time,
+   * because an outdated view of the chain can miss a sale.
+   */
   async #currentSales(order: DatasetOrder): Promise<Sales> {
     const { freshness } = this.#options;
     const known = await this.#sales(order, 'timeSeconds');
@@ -152,7 +163,8 @@ export class ProxyDeletions {
   async #sales({ datasetId, owner, ciphertextHash }: Omit<DatasetOrder, 'mark'>, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
     const { database, trade, watch } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
-    // Any owner can record any hash. Another owner's offers must not hold the deletion up, and this owner's other datasets need the file.
+    // Consider all of this owner's offers for the file, because the owner's other datasets may use it too.
+    // Ignore other owners' offers: anybody can record the same hash, and must not be able to delay the deletion.
     const offerIds = database
       .prepare('SELECT offer_id, context FROM sale_grant WHERE ciphertext_hash = ?')
       .all(ciphertextHash)
@@ -168,7 +180,10 @@ export class ProxyDeletions {
     return { offerIds, times };
   }
 
-  /** The order may name any hash, so the header must itself name the dataset and the owner. */
+  /**
+   * Returns whether the order's header is stored here.
+   * An order may name any hash, so the stored header must belong to the same dataset and owner.
+   */
   #hasHeader({ datasetId, owner, headerHash }: DatasetOrder): boolean {
     const row = this.#options.database.prepare('SELECT context FROM header WHERE header_hash = ? AND owner = ?').get(headerHash, owner);
     return row !== undefined && decodeSourceContext(row.context as Uint8Array).datasetId === datasetId;

@@ -1,4 +1,7 @@
-/** Compares each stored file with its hash, a few files at a time. A damaged file stays until a good copy replaces it. */
+/**
+ * Checks a storage node's encrypted files for corruption in the background, by comparing each file with its hash, a few files at a time.
+ * A damaged file is marked, and stays until a good copy replaces it.
+ */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { pipeline } from 'node:stream/promises';
@@ -13,7 +16,7 @@ export const fileCheckSchema = `
 CREATE TABLE file_check (began_ms INTEGER NOT NULL, checked TEXT) STRICT;
 INSERT INTO file_check VALUES (0, NULL)`;
 
-/** The time from one pass to the next. Reading from a bucket can cost money. */
+/** The time between two passes over all files. It is longer for an object storage bucket, because reading from one can cost money. */
 const PASS_MS = { disk: 7 * 86_400_000, bucket: 30 * 86_400_000 };
 const STEP_FILES = 100;
 const STEP_BYTES = 64 * 2 ** 20;

@@ -1,6 +1,8 @@
 /**
- * Handles the grants and fragments of version 1 at a proxy (paper, section 6.8).
- * Invariants: the proxy stores a share only if the share matches a grant that is recorded in a final block.
+ * Delivers keys for trades of protocol version 1 at a storage node, or proxy (paper, section 6.8). For each offer, the owner sends the
+ * proxy a secret *share* of a re-encryption key, with that key's public part, the *grant*. With its share, the proxy turns the dataset's
+ * header (its encrypted key) into a *fragment*, and the buyer combines the fragments of several proxies.
+ * Invariants: the proxy stores a share only if it matches a grant that is recorded in a final block.
  * The proxy makes a fragment only for the offer's buyer, only from the recorded header, and only while the grant is valid ("live").
  * After the grant ends, the proxy deletes the share and signs a receipt for the deletion.
  */
@@ -245,7 +247,8 @@ export class ProxyGrants {
     const offer = await chain.offer(offerId);
     const recorded = await chain.grant(offerId);
     const ended = this.#isEnded(offer, recorded) || this.#isPast(BigInt(row.live_until));
-    // An unconfirmed jump postpones the deletion, but must not extend the permission.
+    // Use the real clock here.
+    // A clock jump that the operator has not confirmed postpones the share's deletion, but must not extend the buyer's permission.
     const isExpired = Math.floor(this.#options.clock.nowMs() / 1000) > row.live_until;
     return { offer, ended, live: !ended && !isExpired && recorded?.live === true && recorded.grantHash === row.grant_hash };
   }

@@ -1,5 +1,6 @@
 /**
- * Stores dataset headers at a proxy. Each header is stored under its hash, with its owner. A buyer needs the header to decrypt a dataset.
+ * Stores dataset headers at a storage node (proxy). A header is a small ciphertext that holds the key to a dataset's encrypted file, so a
+ * buyer needs it to decrypt the dataset. Each header is stored under its hash, with its owner.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -28,7 +29,7 @@ interface HeadersOptions {
   readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Accepts any pseudonym, even with an expired enrolment, and the proxies that copy. */
+  /** Accepts any member's pseudonym, even with an expired enrolment, and other proxies that replicate this one. */
   readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
@@ -73,7 +74,7 @@ export class ProxyHeaders {
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
-    // A full node still accepts a header that it has, so an owner can repeat an upload.
+    // Even with a full disk, accept a header that is already stored, so that an owner can repeat an upload.
     if (!this.has(name)) await this.#options.requireFreeDisk();
     this.#options.requireKept(context.datasetId);
     this.keep(name, owner.pseudonym, body);
@@ -93,7 +94,7 @@ export class ProxyHeaders {
       .run(name, owner, fromHex(header), fromHex(context));
   }
 
-  /** @throws AppError `PROXY_HEADER_UNKNOWN` */
+  /** Returns the header with this hash. @throws AppError `PROXY_HEADER_UNKNOWN` */
   stored(name: string): StoredHeader {
     const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(name);
     if (row === undefined)

@@ -1,6 +1,7 @@
 /**
- * Lists what other proxies may copy from this one, in the order of arrival. Triggers keep the list.
- * Invariant: key shares, grants and the previews of offers are never listed.
+ * Serves the inventory of a storage node (proxy): the items that other proxies may copy from it, in the order of their arrival.
+ * Database triggers keep the list up to date, and readers page through it with a cursor.
+ * Invariant: the key material of offers (key shares and grants) and the previews of offers are never listed.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -57,8 +58,9 @@ CREATE TRIGGER unlist_preview AFTER DELETE ON preview WHEN old.name LIKE 'listin
 END`;
 
 /**
- * Added in version 9. Each start is a run, and `last_position` is the last position that this database has of an earlier run.
- * A restored node uses the later positions again, so a reader who has seen those must step back.
+ * Added in version 9.
+ * Each start of the proxy begins a new run, and `last_position` is the last inventory position that this database has from an earlier run.
+ * A proxy that was restored from a backup reuses the later positions, so a reader's cursor must be moved back to `last_position`.
  */
 export const inventoryRunSchema =
   'CREATE TABLE inventory_run (number INTEGER PRIMARY KEY, run TEXT NOT NULL UNIQUE, last_position INTEGER) STRICT';
@@ -73,7 +75,7 @@ interface InventoryOptions {
 
 type Row = InventoryItem & { readonly position: number; readonly context: Uint8Array | null };
 
-/** Call it before anything is added to the inventory. */
+/** Begins a new run, and adds the route. Call this before anything is added to the inventory. */
 export function addInventoryRoute(app: FastifyInstance, { database, random, authenticatePeer }: InventoryOptions): void {
   const run = toHex(random.bytes(16));
   beginRun(database, run);
@@ -105,7 +107,8 @@ function beginRun(database: DatabaseSync, run: Hex): void {
 }
 
 function itemOf({ kind, id, revision, mark, context }: Row): InventoryItem {
-  // A damaged header must not hide the rest. It keeps its hash as its id, which no record has.
+  // A header that cannot be decoded must not make the whole page fail.
+  // It is listed under its hash instead of a dataset id, which matches no record on the chain.
   const datasetId = context && decodedOrNothing(() => decodeSourceContext(context).datasetId);
   return { kind, id: datasetId ?? id, revision, mark };
 }

@@ -1,4 +1,8 @@
-/** Stores and serves listings and their previews at a proxy (docs/spec/listings.md). A stored version never changes. */
+/**
+ * Stores and serves listings and their previews at a storage node, or proxy (docs/spec/listings.md).
+ * A listing is an owner's signed description of a dataset or feed with a price.
+ * The owner changes or ends it by publishing a new version, so a stored version never changes.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
@@ -34,7 +38,7 @@ CREATE TABLE listing_version (
   PRIMARY KEY (listing_id, version)
 ) STRICT`;
 
-/** There is room for this many times as many versions as listings. */
+/** The quota for versions is this many times the quota for listings. */
 const VERSIONS_EACH = 4;
 
 export interface ListingStore {
@@ -100,7 +104,9 @@ export function storedListingPreview(database: DatabaseSync, listingId: string):
   return database.prepare('SELECT content FROM preview WHERE name = ?').get(previewName(listingId))?.content as Uint8Array | undefined;
 }
 
-/** The preview outlives the period that it shows, so it belongs to the listing and not to a dataset. */
+/**
+ * Stores a preview under its listing, not under a dataset, because a feed's preview must remain after the data that it shows is deleted.
+ */
 export function storeListingPreview(
   { database, limits }: ListingStore,
   { listingId, owner }: SignedListing,
@@ -117,7 +123,7 @@ export function storedListing(database: DatabaseSync, listingId: string, version
   return row && JSON.parse(row.signed as string);
 }
 
-/** Whether the version's number is free, and no version would follow an end. */
+/** Returns whether this version can be stored: its number must be unused, and no version may come after one that ends the listing. */
 export function fitsVersions(database: DatabaseSync, { listingId, version, ended }: SignedListing): boolean {
   const newest = storedListing(database, listingId);
   const followsEnd = version > (newest?.version ?? 0) ? newest?.ended : ended;
@@ -132,7 +138,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
   if (same?.signature === listing.signature) return;
   const isNewest = version > (newest?.version ?? 0);
   if (!fitsVersions(database, listing)) throw outdated();
-  // There is always room for the end of a listing, because nothing can follow it.
+  // The version that ends a listing is exempt from the quota, because no further version can follow it.
   if (newest === undefined || !ended) requireRoom(options, owner, newest === undefined);
   inTransaction(database, () => {
     database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
@@ -142,7 +148,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
          ON CONFLICT DO UPDATE SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown)`,
       )
       .run(listingId, owner, version, Number(!sealed));
-    // A new version may have no preview, or other readers. Its owner sends the preview again.
+    // Delete the old preview, because the new version may have none, or may be meant for other readers. The owner sends the preview again.
     if (isNewest) deletePreviews(database, [previewName(listingId)]);
   });
 }

@@ -1,4 +1,8 @@
-/** Stores, serves and copies mailboxes at a proxy (docs/spec/mailboxes.md). The proxy never sees a secret, and cannot open a box. */
+/**
+ * Stores, serves and replicates mailboxes at a storage node, or proxy (docs/spec/mailboxes.md). A mailbox belongs to one invitation, and
+ * lets its sender (the *opener*) and its recipients (the *guests*) exchange encrypted messages, for example about a customer's machines. It
+ * holds the latest signed message, or *letter*, of each author. The proxy never sees a secret, and cannot decrypt the letters.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -48,7 +52,10 @@ CREATE TRIGGER unlist_mailbox AFTER DELETE ON mailbox BEGIN
   DELETE FROM inventory WHERE kind = 'mailbox' AND id = old.id;
 END`;
 
-/** The bytes are those of guests. The number of mailboxes bounds the openers' own letters. */
+/**
+ * The quotas for mailboxes.
+ * The byte limits count only guests' letters, because the number of mailboxes already bounds the openers' own letters.
+ */
 export interface MailboxLimits {
   readonly openerMailboxesMax: number;
   readonly totalMailboxesMax: number;
@@ -117,7 +124,7 @@ export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKin
       if (first === undefined) return 'outdated';
       // This proxy may not have seen the opener's enrolment yet.
       if ((await chain.entity(first.opener)) === null) return 'absent';
-      // The opener's rules come first, because they make room for its guests.
+      // Apply the opener's letter first, because its rules decide which guests' letters are accepted.
       const arriving = letters.toSorted((left, right) => Number(left.rules === null) - Number(right.rules === null));
       save(store, id, first.opener, arriving.reduce(withLetter, intactLetters(store, id, arriving)));
       return revisionOf(letters) === revision ? 'settled' : 'outdated';
@@ -133,13 +140,16 @@ function storedRevision(database: DatabaseSync, id: Hex): number | undefined {
   return database.prepare('SELECT revision FROM mailbox WHERE id = ?').get(id)?.revision as number | undefined;
 }
 
-/** A row that cannot be parsed counts as empty, so the next letter or copy replaces it. */
+/** Returns a mailbox's letters. A row that cannot be parsed counts as empty, so the next letter or copy replaces it. */
 function storedLetters(database: DatabaseSync, id: string): Letter[] {
   const text = database.prepare('SELECT letters FROM mailbox WHERE id = ?').get(id)?.letters as string | undefined;
   return lettersSchema.shape.letters.safeParse(tryParseJson(text ?? '[]')).data ?? [];
 }
 
-/** Returns the stored letters. One that would keep an arriving letter out is verified again, because the disk may have damaged it. */
+/**
+ * Returns the stored letters.
+ * If a stored letter would take precedence over an arriving one, it is verified again, and dropped if the disk has damaged it.
+ */
 function intactLetters({ database, network }: MailboxStore, id: Hex, arriving: readonly Letter[]): readonly Letter[] {
   return storedLetters(database, id).filter((held) => {
     const rival = arriving.find(({ author }) => author === held.author);
@@ -173,7 +183,10 @@ function save(store: MailboxStore, id: Hex, opener: Hex, letters: readonly Lette
   });
 }
 
-/** The new mailbox is already counted. If it is one too many, the opener's oldest closed one goes, which may be the new one itself. */
+/**
+ * Enforces the limit on mailboxes after a new one was inserted.
+ * If there is one too many, deletes the opener's oldest closed mailbox, which may be the new one itself. Throws if none is closed.
+ */
 function makeRoomForMailbox({ database, limits }: MailboxStore, opener: Hex): void {
   const counts = database.prepare('SELECT COUNT(*) AS total, TOTAL(opener = ?) AS own FROM mailbox').get(opener);
   if (Number(counts?.own) <= limits.openerMailboxesMax && Number(counts?.total) <= limits.totalMailboxesMax) return;
@@ -194,7 +207,9 @@ function requireRoomForBytes({ database, limits }: MailboxStore, opener: Hex): v
   );
 }
 
-/** Otherwise a member could invent openers, and fill the node with their quotas. */
+/**
+ * Throws unless the opener is currently enrolled. Otherwise a member could invent openers, and use their quotas to fill the storage node.
+ */
 async function requireLiveOpener({ chain, clock }: MailboxOptions, opener: Hex): Promise<void> {
   const entity = await chain.entity(opener);
   if (entity !== null && !entity.revoked && entity.expiry >= Math.floor(clock.nowMs() / 1000)) return;

@@ -1,4 +1,8 @@
-/** Stores, serves and copies confirmed names at a proxy (docs/spec/names.md). An entry is valid when it arrives, and is never deleted. */
+/**
+ * Stores, serves and replicates confirmed names at a storage node, or proxy (docs/spec/names.md).
+ * An entry links a pseudonym (a member's account) to its real name, and needs the signatures of a majority of the network's authorities.
+ * An entry is validated when it arrives, and is never deleted.
+ */
 import { hash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -12,8 +16,8 @@ import { NAMES_MAX, type NamePage, PAGE_NAMES } from '../../sharing/name-pages.t
 import type { CopyKind } from './copier.ts';
 
 /**
- * Added in version 8 of the proxy's database. An id of the inventory has 32 bytes, so zeros follow the pseudonym.
- * `revision` is a checksum of the signatures.
+ * Added in version 8 of the proxy's database. The trigger lists each name in the inventory from which other proxies copy.
+ * Ids there have 32 bytes, so the pseudonym is padded with zeros. `revision` is a checksum of the signatures.
  */
 export const nameTables = `
 CREATE TABLE confirmed_name (
@@ -29,7 +33,10 @@ CREATE TRIGGER list_name AFTER INSERT ON confirmed_name BEGIN
 END`;
 
 const ENTRIES_OF_NAME_MAX = 100;
-/** Readers must see a second name (N7). The limit keeps one pseudonym from filling a page. */
+/**
+ * Several entries are allowed, because readers must be able to see that a pseudonym has a second name (rule N7).
+ * The limit keeps one pseudonym from filling a page.
+ */
 const ENTRIES_OF_PSEUDONYM_MAX = 4;
 
 interface NameStore {
@@ -75,7 +82,8 @@ export function nameCopies(store: NameStore, signal: AbortSignal): CopyKind {
       const { entries } = await client.namePage(pseudonymIn(id), signal);
       const listed = entries.find((entry) => entry.pseudonym === pseudonymIn(id) && revisionOf(entry.signatures) === revision);
       const valid = listed && validEntry(store.followed.network, listed);
-      // An entry without a majority is no lie, because the peer may know other authorities than this proxy.
+      // An entry without a majority counts as absent, not as invalid, because the peer may have a different list of authorities than this
+      // proxy.
       if (!valid) return 'absent';
       keepName(store, valid);
       return 'settled';
@@ -93,7 +101,8 @@ function keepName({ database, followed }: NameStore, entry: NameEntry): void {
   if (row === undefined) requireRoom(database, entry);
   const stored: NameEntry = row === undefined ? entry : JSON.parse(row.entry as string);
   const all = [...new Set([...entry.signatures, ...stored.signatures])];
-  // Other signatures stay while there is room. The member may know of a new authority before this proxy does.
+  // Prefer the signatures of current authorities, but keep others while there is room.
+  // The member may know of a new authority before this proxy does.
   const ranked = new Set([...currentSignatures(followed.network, { ...entry, signatures: all }), ...all]);
   const signatures = [...ranked].slice(0, authoritiesMax).sort();
   const revision = revisionOf(signatures);

@@ -1,4 +1,7 @@
-/** Lets the proxies of the newest market read what they copy. Each signs with its key from the network file. */
+/**
+ * Authenticates other storage nodes (proxies) that want to copy data from this one. Only the current proxies, those of the newest market
+ * contract, are accepted. Each signs its requests with the key that the network file lists for it.
+ */
 import type { FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * Stores previews at a proxy (docs/spec/previews.md). The proxy cannot read them, and limits their size.
- * A preview belongs to a dataset, and has the name of the thing that shows it: an offer's id.
+ * Stores previews at a storage node, or proxy (docs/spec/previews.md). A preview is the chart or sample of a dataset that a buyer sees
+ * before paying. The proxy treats it as opaque bytes, and enforces a quota on their size. Each preview is stored under the id of the offer
+ * or listing that shows it.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';

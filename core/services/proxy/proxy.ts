@@ -1,7 +1,8 @@
 /**
- * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/spec/formats-http.md, "Proxy over HTTP").
- * The proxy stores ciphertexts, headers and shares of re-encryption keys, and never holds plaintext.
- * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
+ * Starts the HTTP service of a storage node, which the code calls a proxy and the paper a semi-trusted cloud server
+ * (docs/spec/formats-http.md, "Proxy over HTTP"). The proxy stores encrypted datasets, their headers (encrypted keys) and shares of
+ * re-encryption keys, and never holds plaintext. If the chain permits a delivery, it uses its share to make a fragment, one part of the key
+ * for the buyer. It also serves the files needed for proofs (artifacts).
  */
 
 import { join } from 'node:path';
@@ -101,7 +102,7 @@ export interface ProxyConfig {
   readonly listen: ListenAddress;
   /** The folder that holds the database, the uploads and the ciphertexts. */
   readonly home: string;
-  /** The store of sealed documents that contains the proxy's keys. The store must be unlocked. */
+  /** The store of encrypted documents that contains the proxy's keys. The store must be unlocked. */
   readonly documents: Documents;
   /** Folder of the artifacts to serve, if any. Each file is named by its SHA-256 in hexadecimal. */
   readonly artifactsFolder?: string;
@@ -113,9 +114,12 @@ export interface ProxyConfig {
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
-  /** With this and `sales`, the proxy keeps names, copies from the other proxies, and checks its files. */
+  /**
+   * If both this and `sales` are set, the proxy stores confirmed names, copies data from the other proxies, and checks its files for
+   * damage.
+   */
   readonly copying?: Copying;
-  /** Tells when a pseudonym was revoked. A closed network needs it. */
+  /** Used to look up when a pseudonym was revoked. A closed network needs this, to end that pseudonym's access. */
   readonly index?: Pick<ChainIndex, 'events'>;
   readonly clock: Clock;
   readonly world?: ServiceWorld;
@@ -215,7 +219,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     };
     const app = createHttpServer(options);
     const reports = await addProxy(config, database, app, scheduler);
-    // Fastify runs this hook before those that were added earlier.
+    // Fastify runs `onClose` hooks in reverse order, so the scheduler closes before the resources that its tasks use.
     app.addHook('onClose', () => scheduler.close());
     const running = await startHttpService(app, options, async () => database.close());
     scheduler.start();
@@ -228,7 +232,10 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
   }
 }
 
-/** Neither the start nor the stop waits for the deletion, because its duration grows with the number of trades. */
+/**
+ * Schedules the daily deletion of data that no trade needs.
+ * Starting and stopping the proxy do not wait for it, because its duration grows with the number of trades.
+ */
 function deleteEndedDaily(
   scheduler: ServiceScheduler,
   holders: readonly { deleteEnded(signal: AbortSignal): Promise<void> }[],
@@ -236,7 +243,7 @@ function deleteEndedDaily(
 ): void {
   const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded(scheduler.signal)));
   const onFailure = (error: unknown) => {
-    // A halted chain gives `SERVICE_BUSY`, which is no fault of this node either.
+    // A halted chain causes `SERVICE_BUSY`. Like an unreachable chain, that is not this storage node's fault.
     const waitsForChain = isAppError(error, 'CHAIN_UNREACHABLE') || isAppError(error, 'SERVICE_BUSY');
     failureLog(log, waitsForChain ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
   };

@@ -1,4 +1,4 @@
-/** Applies changed quotas to a running proxy, and logs when 80 % of a quota are used. */
+/** Applies changed storage quotas to a running storage node (proxy), and logs a warning when 80 % of a quota is used. */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { nearlyUsedQuotas, type QuotaSettings } from '../../operations/unattended.ts';
 import type { UploadStorage } from './uploads.ts';

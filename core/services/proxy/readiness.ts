@@ -1,4 +1,7 @@
-/** Says whether a storage node would take a file now. */
+/**
+ * Adds the readiness route of a storage node (proxy), which reports to the network's health check whether the node could accept an upload
+ * now.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
@@ -26,7 +29,7 @@ interface ReadinessPorts extends Reporter {
 const DAY_MS = 86_400_000;
 const unusedPseudonym = toHex(new Uint8Array(20));
 
-/** The checks make the same calls as an upload. */
+/** Checks the disk, the quota, the bucket and the chain, with the same calls that an upload makes. */
 export function addProxyReadiness(app: FastifyInstance, ports: ReadinessPorts): void {
   const { home, scheduler, log, clock, chain, uploads, usage, hasBucket } = ports;
   addReadinessRoute(app, ports, {
@@ -38,7 +41,10 @@ export function addProxyReadiness(app: FastifyInstance, ports: ReadinessPorts): 
   });
 }
 
-/** The object's name is the number of the day. A bucket that keeps versions thus gets few of each, and a failure leaves little behind. */
+/**
+ * Writes and deletes a test object. Its name changes once a day, so a versioned bucket collects only a limited number of versions of each
+ * object, and failures leave few objects behind.
+ */
 async function writeToBucket({ home, blobs, clock }: ReadinessPorts): Promise<void> {
   const day = Math.floor(clock.nowMs() / DAY_MS);
   const name: Hex = `0x${day.toString(16).padStart(64, '0')}`;

@@ -1,9 +1,11 @@
 /**
- * Handles version 2 offers at a proxy (docs/spec/trade.md).
- * Before an offer, the owner sends the header, the encrypted file and a key share.
- * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
- * The proxy keeps all three until the receipt expires, measured by the chain's time. Only the owner can release it (deletions.ts).
- * The proxy makes fragments only for the buyer, and only after the sale is final.
+ * Handles offers of protocol version 2 at a storage node, or proxy (docs/spec/trade.md).
+ * Before making an offer, the owner sends the encrypted file, its header (the encrypted key), and this proxy's share of a re-encryption
+ * key, whose public part is the *grant*. The proxy responds with a *receipt*, its signed promise to deliver.
+ * After the sale, it uses the share to make a *fragment* of the buyer's key.
+ * Invariants: the proxy signs a receipt only when it has stored the file, the header and the share, and they match the records in the
+ * chain's final blocks. It keeps all three until the receipt expires, measured by the chain's time. Only the owner can release it from that
+ * promise (deletions.ts). The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -81,7 +83,10 @@ CREATE TABLE sale_grant (
   share_box BLOB NOT NULL
 ) STRICT`;
 
-/** The index answers without input or output, so the members' requests get their turn only between two pages. */
+/**
+ * How many offers are checked before yielding to the event loop.
+ * The chain index needs no asynchronous input or output, so members' requests are handled only between two pages.
+ */
 const PAGE_OFFERS = 100;
 
 interface SaleIds {
@@ -297,7 +302,10 @@ export class ProxySales {
     throw refused(say`it is already recorded with another key`);
   }
 
-  /** A buyer takes the grant as a sign that the data stays. A running deletion may not see the offer yet, so this waits for its end. */
+  /**
+   * Returns an offer's stored grant, after any running deletion of its file has ended.
+   * A buyer takes the grant as a sign that the data will stay, but that deletion may not have seen the offer.
+   */
   #keptRow(offerName: string): Promise<SaleRow> {
     const { context, ciphertext_hash } = this.#row(offerName);
     const owner = parseIdentity(decodeGrantContext(context).ownerIdentity).pseudonym;
@@ -314,7 +322,7 @@ export class ProxySales {
     });
   }
 
-  /** Stores a preview next to the offer's share. The share limits how long the preview stays. */
+  /** Stores the preview of an offer. It is deleted together with the offer's key share. */
   async #keepPreview(request: FastifyRequest, offerName: string): Promise<void> {
     const { database, limits, heavyLimiter } = this.#options;
     const { pseudonym: owner } = await this.#options.authenticateOwner(request);
@@ -325,7 +333,10 @@ export class ProxySales {
     storePreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
   }
 
-  /** Serves a preview only to the buyer, and only if the recorded offer names it. The preview of an abandoned draft stays hidden. */
+  /**
+   * Serves a preview only to the buyer, and only if the offer on the chain contains its hash.
+   * The preview of an abandoned draft therefore stays hidden.
+   */
   async #preview(request: FastifyRequest, offerName: string): Promise<Uint8Array> {
     const { database, trade } = this.#options;
     const { pseudonym } = await this.#options.authenticateBuyer(request);

@@ -1,6 +1,7 @@
 /**
- * Decrypts a proxy's share of a re-encryption key, and makes fragments with that share.
- * The share arrives in a box, which is a message encrypted with the proxy's public message key.
+ * Performs a storage node's (proxy's) part of proxy re-encryption. For each offer, the proxy receives a share of a re-encryption key, whose
+ * public part is the *grant*. The share arrives in a *box*, a message encrypted with the proxy's public message key. This module decrypts
+ * and checks the share, and uses it to make a *fragment*, which the buyer combines with those of other proxies to get the dataset's key.
  */
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

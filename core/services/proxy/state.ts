@@ -1,6 +1,6 @@
 /**
- * Defines the database tables and the keys of a proxy.
- * The proxy stores each key share in the form in which it arrived: encrypted with the proxy's public message key.
+ * Defines the basic database tables and the keys of a storage node (proxy).
+ * The proxy stores each share of a re-encryption key in the form in which it arrived: encrypted with the proxy's public message key.
  */
 import { z } from 'zod';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -60,7 +60,7 @@ export interface ProxyKeys {
   readonly account: ChainAccount;
 }
 
-/** Loads the proxy's keys. The first call generates and seals them. */
+/** Loads the proxy's keys. The first call generates them, and stores them encrypted. */
 export async function openProxyKeys(documents: Documents, random: Random): Promise<ProxyKeys> {
   let stored = await documents.load(keysDocument);
   if (stored === undefined) {

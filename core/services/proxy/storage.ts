@@ -1,7 +1,7 @@
 /**
- * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/operate/storage-nodes.md).
- * The home stores this choice and the bucket's credentials in a sealed document.
- * Invariant: when the proxy moves to another storage, this module first copies all files, and only then switches to the new storage.
+ * Selects where a storage node (proxy) keeps its encrypted files, on disk or in an S3 bucket, and moves them between the two
+ * (docs/operate/storage-nodes.md). The home stores this choice and the bucket's credentials in an encrypted document.
+ * Invariants: a move first copies all files, and only then switches to the new storage.
  * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.
  */
 import { createHash } from 'node:crypto';

@@ -1,7 +1,8 @@
 /**
- * Stores ciphertexts at a proxy, with resumable uploads (the tus 1.0.0 protocol) and quotas.
- * An upload's id is derived from the owner and the file's hash. So the upload can resume after a crash of the client or of the proxy.
- * Invariant: the proxy writes a chunk only after it has checked the chunk against the digest that the owner signed.
+ * Stores owners' encrypted dataset files (ciphertexts) at a storage node, or proxy, with quotas and resumable uploads (the tus 1.0.0
+ * protocol).
+ * An upload's id is derived from the owner and the file's hash, so the upload can resume after a crash of the client or of the proxy.
+ * Invariants: the proxy writes a chunk only after it has checked the chunk against the digest that the owner signed.
  * The proxy stores a file only after it has checked the hash of the whole file.
  */
 import { createHash } from 'node:crypto';
@@ -55,11 +56,11 @@ interface UploadsOptions {
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Authenticates the owner before the proxy reads the body of the request. Call {@link requireSignedBody} after reading the body. */
   readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Throws if a receipt obliges the proxy to keep the file. */
+  /** Throws if the proxy has promised to keep the file for an offer. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
   /** Throws if the owner has deleted the dataset of this file. */
   readonly requireFileKept: (owner: Hex, sha256: Hex) => void;
-  /** Accepts any enrolled pseudonym, and the proxies that copy. */
+  /** Accepts any enrolled pseudonym (a member's account), and other proxies that replicate this one. */
   readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
@@ -253,7 +254,10 @@ export class ProxyUploads {
     }
   }
 
-  /** An upload or a copy has its row before its file is stored. A store that cannot be listed keeps unknown files. */
+  /**
+   * Returns whether the database does not know this file. Uploads and copies are never mistaken for stray files, because their rows are
+   * written first. Always false for a store that cannot be listed, which keeps unknown files.
+   */
   #isStray(sha256: Hex): boolean {
     return this.#options.blobs.list !== undefined && this.#knownFile.get({ sha256 }) === undefined;
   }
@@ -303,7 +307,7 @@ export class ProxyUploads {
     return this.#passToTus(request, reply, id);
   }
 
-  /** The total quota counts each file once. */
+  /** Checks the total quota. A file that is already stored needs no further space, because that quota counts each file once. */
   #requireRoom(sha256: Hex, size: number): void {
     const { database, usage } = this.#options;
     if (database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND size = ?').get(sha256, size) === undefined) usage.requireRoom(size);
@@ -328,7 +332,7 @@ export class ProxyUploads {
     return disk.bavail * disk.bsize - limits.freeBytesMin;
   }
 
-  /** @throws AppError `PROXY_STORAGE_FULL` */
+  /** Throws unless the disk has room for `bytes` beyond its reserve. @throws AppError `PROXY_STORAGE_FULL` */
   async requireFreeDisk(bytes: number): Promise<void> {
     if (bytes > (await this.roomOnDisk())) throw storageFull();
   }
@@ -414,7 +418,10 @@ export class ProxyUploads {
     });
   }
 
-  /** @throws AppError `PROXY_QUOTA_EXCEEDED`, `REQUEST_TOO_LARGE` */
+  /**
+   * Checks that a file from another proxy fits the size limit and the quotas.
+   * @throws AppError `PROXY_QUOTA_EXCEEDED`, `REQUEST_TOO_LARGE`
+   */
   requireRoomForCopy({ owner, sha256, size }: HeldFile): void {
     if (this.holds(owner, sha256)) return;
     requireSize(size, this.#options.limits.ciphertextBytesMax);
@@ -471,7 +478,7 @@ export class ProxyUploads {
     const id = uploadIdOf(owner, sha256);
     await this.#settled(id);
     await this.#drop(id);
-    // The last chunk may have arrived meanwhile.
+    // Wait again, because the last chunk may have arrived meanwhile and started a hash check.
     await this.#settled(id);
     await this.#release(sha256, owner);
   }
@@ -486,7 +493,7 @@ export class ProxyUploads {
   async #release(sha256: Hex, owner: Hex): Promise<void> {
     const { database } = this.#options;
     const holders = database.prepare('SELECT owner FROM ciphertext WHERE sha256 = ?').all(sha256);
-    // The row goes last. After a crash or a failure, a repeated request then still finds the file, also in a bucket.
+    // Delete the database row last. After a crash or a failure, a repeated request then still finds the file, even in a bucket.
     if (holders.length === 1 && holders[0]?.owner === owner) await this.#removeBlob(sha256);
     database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ?').run(sha256, owner);
   }

@@ -1,6 +1,6 @@
 /**
- * Counts what a proxy stores, so that checking a quota takes the same time however many files there are.
- * Triggers keep the counts, so a start counts nothing.
+ * Tracks how much a storage node (proxy) stores, in total and for each owner's pseudonym (account), and enforces the quotas.
+ * Database triggers keep running totals, so neither checking a quota nor starting the proxy has to count the files.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
@@ -16,7 +16,10 @@ export interface UsageLimits {
   readonly overheadBytes: number;
 }
 
-/** Added in version 9. Two owners may have uploaded the same file. Each pays for it, but the total counts it once. */
+/**
+ * Added in version 9 of the proxy's database.
+ * If two owners have uploaded the same file, it counts against both their quotas, but only once in the total.
+ */
 export const usageSchema = `
 CREATE TABLE owner_usage (owner TEXT PRIMARY KEY, items INTEGER, bytes INTEGER);
 INSERT INTO owner_usage SELECT owner, COUNT(*), SUM(size)
@@ -96,7 +99,11 @@ export class StorageUsage {
     if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
   }
 
-  /** A header needs no file, so the total quota also limits the number of headers. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+  /**
+   * Checks the quotas for one more header (a dataset's encrypted key).
+   * Headers can be uploaded without a file, so the total quota also limits their number.
+   * @throws AppError `PROXY_QUOTA_EXCEEDED`
+   */
   requireRoomForHeader(owner: Hex): void {
     this.requireQuota(owner, 0);
     if (this.totals().headers * this.#limits.overheadBytes >= this.#limits.totalBytesMax) throw nodeFull();

@@ -1,4 +1,7 @@
-/** Runs all background work of a program, and knows how each task is doing (docs/spec/background-work.md). */
+/**
+ * Runs all background tasks of a program, such as polling and retries, and reports the status of each (docs/spec/background-work.md).
+ * task.ts has the timing and error handling of a single task.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { transientErrors } from '../../sharing/service-ports.ts';
 import { Task, type TaskOptions, type TaskPorts, type TaskStatus } from './task.ts';
@@ -7,14 +10,17 @@ export class Scheduler {
   readonly #ports: TaskPorts;
   protected readonly tasks = new Set<Task>();
   readonly #runs = new Set<Promise<void>>();
-  /** A task that a query wakes must not inherit that query's permission to read an old index. */
+  /**
+   * Runs tasks in the scheduler's own async context.
+   * A query may be allowed to read an outdated index of the chain, and a task that it wakes must not inherit that permission.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
 
   constructor(ports: TaskPorts) {
     this.#ports = ports;
   }
 
-  /** The new task is paused until it is started. */
+  /** Adds a task. It is paused until its `start` method is called. */
   add(options: TaskOptions): Task {
     const task: Task = new Task(options, this.#ports, {
       launch: (run) => {
@@ -33,12 +39,12 @@ export class Scheduler {
     return [...this.tasks].map(({ status }) => status);
   }
 
-  /** Runs the tasks whose pause is over by the clock. */
+  /** Runs the tasks that are due according to the clock although their timers have not fired, for example after the computer has slept. */
   checkClock(): void {
     for (const task of this.tasks) task.checkClock();
   }
 
-  /** Retries the tasks that wait for the network. */
+  /** Immediately retries the tasks that failed because a service or the chain was unreachable or busy. */
   retryTransient(): void {
     for (const task of this.tasks) if (task.blockingError && transientErrors.includes(task.blockingError.code)) task.wake();
   }

@@ -1,4 +1,7 @@
-/** Runs a server's background work. A service's scheduler has its role's as parent, which thus knows all tasks of the process. */
+/**
+ * Runs the background tasks of a server, such as a validator or a storage node, and logs their failures. Schedulers form a tree: a
+ * service's scheduler can have that of its process as parent, which can then report the failing tasks of all its services.
+ */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { systemClock, systemTimers } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
@@ -9,7 +12,7 @@ import { retryDelayMs } from './retry-policy.ts';
 import { Scheduler } from './scheduler.ts';
 import type { Task, TaskOptions } from './task.ts';
 
-/** What a server gets from outside. The simulator passes its own. */
+/** The clock, timers and parent scheduler that a server uses. The simulator passes its own. */
 export interface ServiceWorld {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -18,7 +21,7 @@ export interface ServiceWorld {
 
 export const systemWorld: ServiceWorld = { clock: systemClock, timers: systemTimers };
 
-/** A step may return its next pause, or null to wait for a wake. */
+/** One run of a repeated task. It may return the delay until its next run, or null to run again only when the task is woken. */
 type Step = (signal: AbortSignal) => Promise<number | null | undefined> | Promise<void>;
 
 export class ServiceScheduler extends Scheduler {
@@ -51,7 +54,10 @@ export class ServiceScheduler extends Scheduler {
     if (world.parent) this.#siblings = world.parent.#children.add(this);
   }
 
-  /** Repeats `step` once the scheduler has started. Its failures are logged as the event `name`, and never lengthen the pause. */
+  /**
+   * Runs `step` every `everyMs` once the scheduler has started. Failures are logged as the event `name`.
+   * By default, a retry never waits longer than `everyMs`.
+   */
   repeat(name: string, everyMs: number, step: Step, options: Partial<TaskOptions> = {}): Task {
     const run = async (signal: AbortSignal) => {
       const next = await step(signal);
@@ -68,7 +74,7 @@ export class ServiceScheduler extends Scheduler {
     return this;
   }
 
-  /** Includes the children's tasks. */
+  /** Returns the tasks whose last run failed, including those of child schedulers. */
   blockedTasks(): BlockedTask[] {
     const own = [...this.tasks].flatMap(({ failure, options }) => (failure ? { home: this.#home, name: options.name, ...failure } : []));
     return [...own, ...[...this.#children].flatMap((child) => child.blockedTasks())];
@@ -78,7 +84,7 @@ export class ServiceScheduler extends Scheduler {
     return [...super.runs(), ...[...this.#children].flatMap((child) => child.runs())];
   }
 
-  /** Each child is closed by its owner. */
+  /** Stops this scheduler's own tasks. A child scheduler must be closed by the code that created it. */
   override close(): Promise<void> {
     this.#closing.abort();
     this.#siblings?.delete(this);

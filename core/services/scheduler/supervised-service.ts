@@ -1,4 +1,7 @@
-/** Keeps one service or process running. It restarts after a failure, when its settings change, and at its own request. */
+/**
+ * Keeps one service or child process running.
+ * The service is restarted after a failure, when its settings change, and when it asks for a restart itself.
+ */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { retry } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
@@ -6,7 +9,10 @@ import { Restarter } from '../../base/restarter.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from './service-scheduler.ts';
 
 export const POLL_MS = 500;
-/** The processes of a killed node need a moment to notice, and to release their homes. */
+/**
+ * How to retry the first start while the home is locked.
+ * If a node was killed, its child processes need a moment to notice that, and to release their homes.
+ */
 const homeWait = { everyMs: POLL_MS, forMs: 30_000 };
 
 export interface Stoppable {
@@ -24,7 +30,7 @@ export interface ServicePlan<Service> {
   readonly mustStart?: boolean;
 }
 
-/** Resolves after the first attempt to start the service. */
+/** Starts supervising the service. Resolves after the first attempt to start it. */
 export async function superviseService<Service extends Stoppable>(plan: ServicePlan<Service>) {
   const scheduler = new ServiceScheduler(plan.log, plan.world, plan.name);
   let running: Service | undefined;
@@ -49,7 +55,7 @@ export async function superviseService<Service extends Stoppable>(plan: ServiceP
     await ending?.stop();
   };
   const reconcile = async () => {
-    // Unreadable settings are no reason to stop a service that works.
+    // Read the settings before stopping anything, so that unreadable settings do not stop a working service.
     const settings = plan.settings === undefined ? '' : await plan.settings();
     if (failure !== undefined || settings !== used) await end();
     if (settings !== used) {
@@ -86,7 +92,7 @@ export async function superviseService<Service extends Stoppable>(plan: ServiceP
   return { first: running, current: () => running, afterRestart: () => task.mutex(async () => running), stop };
 }
 
-/** Stops all, even if one fails. */
+/** Stops all parts, even if one of them fails to stop, and then throws the first error. */
 export async function stopAll(parts: readonly Stoppable[]): Promise<void> {
   for (const outcome of await Promise.allSettled(parts.map((part) => part.stop()))) if (outcome.status === 'rejected') throw outcome.reason;
 }

@@ -1,4 +1,8 @@
-/** One piece of background work. Invariants: it has one run at a time, and every wake is followed by a run that begins after it. */
+/**
+ * A task is one piece of recurring background work, which a `Scheduler` owns. It runs when its timer fires or when `wake` is called, is
+ * retried with a growing delay after a failure, and reports lasting failures to the log or the user.
+ * Invariants: a task has only one run at a time. Every call of `wake` is followed by a run that begins after that call.
+ */
 import { isAppError, isCancelled } from '../../base/app-error.ts';
 import type { Clock, Timers } from '../../base/ports.ts';
 import { type LocalizedText, listed, sentenceOf } from '../../base/sentence.ts';
@@ -10,8 +14,8 @@ import { retryDelayMs, SLOW_RETRY_MS, shouldNotify } from './retry-policy.ts';
 export const RECHECK_MS = 5000;
 
 /**
- * The pause before the next run, or null if only a wake starts one.
- * `recheck` is for work that may have run too early. Its pauses double after each wake, from 5 seconds to 10 minutes.
+ * The delay in milliseconds before the next run, or null to wait for `wake`. `recheck` is for work that may have run too early.
+ * Its delay starts at 5 seconds after each wake, and doubles with every run up to 10 minutes.
  */
 export type NextRun = number | 'recheck' | null;
 
@@ -27,15 +31,15 @@ export interface TaskOptions {
   readonly run: (signal: AbortSignal) => Promise<NextRun>;
   /** The views that show the task's error. If this is absent, the error goes to the log. */
   readonly topics?: readonly Topic[];
-  /** Sent when failures persist. The errors of such a task also go to the log. */
+  /** The notification to send if failures persist. The errors of such a task also go to the log. */
   readonly notice?: Omit<Notice, 'body'>;
-  /** Replaces the usual reports. It gets each error, unless the run before failed with the same code. */
+  /** Replaces the usual logging and notification. It receives each error, unless the previous run failed with the same code. */
   readonly onFailure?: (error: unknown) => void;
   /** Limits how many tasks run at a time. */
   readonly pool?: TaskQueue;
   /** Replaces the usual pause after a failure. */
   readonly retryMs?: () => number | null;
-  /** The program closes the home without waiting for this task's run. */
+  /** If true, the program closes the home without waiting for this task's current run. */
   readonly isInterruptible?: boolean;
 }
 
@@ -65,7 +69,7 @@ export interface TaskStatus {
 
 export class Task {
   readonly options: TaskOptions;
-  /** Runs a step between two runs. */
+  /** Every run holds this mutex, so callers can use it to do work between two runs. */
   readonly mutex = createQueue();
   /** Set from a failed run until the next success. */
   failure: { readonly error: ErrorView; readonly failures: number; readonly sinceMs: number } | undefined;
@@ -124,14 +128,14 @@ export class Task {
     return this;
   }
 
-  /** Asks for a run. It never postpones one that is planned earlier. A paused task runs when it is resumed. */
+  /** Requests a run within `withinMs`. A run that is already scheduled earlier is not postponed. A paused task runs when it is resumed. */
   wake(withinMs = 0): void {
     this.#recheckMs = RECHECK_MS;
     if (withinMs === 0) this.#becomeDue();
     else this.#setTimer(withinMs);
   }
 
-  /** Lets a current run finish. */
+  /** Prevents further runs until `resume` is called. A run in progress finishes normally. */
   pause(): void {
     if (this.#phase === 'active') this.#phase = 'paused';
   }
@@ -149,7 +153,7 @@ export class Task {
     return this.mutex.idle();
   }
 
-  /** Forgets the failures, because the user has changed something. */
+  /** Clears the recorded failures, for example because the user has changed a setting. */
   reset(): void {
     this.failure = undefined;
     this.#reported = 0;
@@ -161,7 +165,10 @@ export class Task {
     return this.mutex(() => this.#attempt(run));
   }
 
-  /** A timer follows neither a computer's sleep nor a clock that is set. If the clock went back, the pause counts as over. */
+  /**
+   * Runs the task if it is due according to the clock. Timers do not notice when the computer sleeps or its clock is set.
+   * If the clock went back, the task counts as due.
+   */
   checkClock(): void {
     const nowMs = this.#ports.clock.nowMs();
     if (this.#timer !== undefined && (nowMs < this.#timer.setAtMs || nowMs >= this.#timer.dueMs)) this.#becomeDue();
@@ -217,10 +224,10 @@ export class Task {
   #report(error: unknown, earlierCode: string | undefined): void {
     const { closing, notify, onFault } = this.#ports;
     const { notice, topics } = this.options;
-    // Closing the home interrupts a run. The next start repeats it.
+    // Do not report errors during shutdown. Closing the home interrupts a run, and the next start repeats it.
     if (closing.aborted || this.failure === undefined || this.options.onFailure) return;
     const { code, what, remedy } = this.failure.error;
-    // Working offline is normal, and every screen shows it.
+    // Do not report an unreachable chain, because working offline is normal, and every screen already shows it.
     if (code === 'CHAIN_UNREACHABLE') return;
     const isOnlyShown = isAppError(error) && topics !== undefined && notice === undefined;
     if (code !== earlierCode && !isOnlyShown && !isCancelled(error)) onFault(error);

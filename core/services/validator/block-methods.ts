@@ -1,4 +1,7 @@
-/** The JSON-RPC methods that serve final blocks to clients that verify them (docs/spec/formats-ledger.md, "JSON-RPC"). */
+/**
+ * The JSON-RPC methods with which a validator serves final blocks to clients that verify the chain themselves (docs/spec/formats-ledger.md,
+ * "JSON-RPC"). A block's certificate holds the validators' signed votes for it.
+ */
 
 import { z } from 'zod';
 import { packReceipts } from '../../adapters/chain/packed-receipts.ts';
@@ -35,7 +38,10 @@ export function blockMethods(ledger: Ledger): Record<string, RpcMethod> {
   };
 }
 
-/** Reads the first blocks of a range, within one epoch. The limits keep one call from delaying the consensus. */
+/**
+ * Reads the first blocks of a range, and stops where the list of validators (the epoch) changes.
+ * The limits on count and size keep one call from delaying the consensus.
+ */
 function batchOf(ledger: Ledger, from: number, to = Number.POSITIVE_INFINITY): StoredBlock[] {
   const head = ledger.head().header.height;
   if (from > head) return [];

@@ -1,6 +1,7 @@
 /**
- * Decides who reads from a node's validators: by token at the chain endpoint, and by card at the validators' port.
- * docs/spec/chain-access.md has the rules.
+ * Controls who may read the chain from a company's validators in a closed network (docs/spec/chain-access.md). A JSON-RPC client must
+ * present an access token from this company's authority service. An observer, a validator that follows the chain without voting, must
+ * present its company's card, a signed list of that company's public keys. The settings come from the node's duties file (`Duties`).
  */
 import type { RpcGate } from '../../adapters/ledger/json-rpc-server.ts';
 import type { Observer, PeerGate } from '../../adapters/validator/peer-transport.ts';
@@ -14,14 +15,16 @@ import type { Duties } from '../company/duties.ts';
 
 export class ChainGate implements RpcGate, PeerGate {
   readonly #clock: Clock;
-  /** The tokens whose signature is verified. An honest authority has at most two current ones. */
+  /**
+   * Caches the tokens whose signature was verified. An honest authority has at most two valid tokens at a time, so the cache stays small.
+   */
   readonly #verified = new Set<string>();
   /** The request key of each observer's company, or null if the observer has shown no valid card. */
   readonly #companies = new WeakMap<Observer, Hex | null>();
   #duties: Duties = {};
   #network: Network | undefined;
   #issuer: Hex | undefined;
-  /** Closed until the duties say otherwise. */
+  /** The chain counts as closed until `update` shows that it is open. */
   #isClosed = true;
 
   constructor(clock: Clock) {
@@ -36,7 +39,7 @@ export class ChainGate implements RpcGate, PeerGate {
     return this.#duties.card;
   }
 
-  /** Neither a lost file nor an older one opens a closed chain. */
+  /** Applies the latest duties. Once a chain is closed, neither a missing network file nor an older one opens it again. */
   update(duties: Duties): void {
     if (duties.networkFile === undefined && duties.genesis === undefined) return;
     if (duties.card !== this.card) this.#issuer = cardIn(duties.card)?.authority.requestKey;
@@ -69,7 +72,7 @@ export class ChainGate implements RpcGate, PeerGate {
   }
 }
 
-/** The schema checks the card's signature. */
+/** Parses a card, or returns undefined if it is invalid. The schema also checks the card's signature. */
 function cardIn(text: string | undefined) {
   return nodeCardSchema.safeParse(tryParseJson(text)).data;
 }

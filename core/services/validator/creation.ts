@@ -44,7 +44,10 @@ const unfinishedFiles = [...sealedFiles, voteLogName, 'genesis.json', 'validator
 /** What a new validator must know of its chain. */
 export interface Chain {
   readonly genesis: GenesisDocument;
-  /** Absent if no chain node could be asked. The validator then dials only the validators of the genesis document. */
+  /**
+   * The network's current validators, which the new validator contacts first. Absent if no chain node could be asked.
+   * The validator then dials only the validators of the genesis document.
+   */
   readonly seeds?: Seeds | undefined;
 }
 
@@ -109,7 +112,10 @@ export async function chainAt(path: string): Promise<Chain> {
   return { genesis, seeds: await seedsOf(company) };
 }
 
-/** Like {@link chainOf}, for a validator that belongs to no node. @throws AppError `VALIDATOR_PLAN_INVALID` */
+/**
+ * Like {@link chainOf}, but refuses a closed network, whose validators must run inside a company's node.
+ * @throws AppError `VALIDATOR_PLAN_INVALID`
+ */
 export async function openChainOf(network: Network): Promise<Chain> {
   requireOpen(network);
   return chainOf(network);
@@ -123,19 +129,23 @@ function requireOpen({ closed }: Network): void {
     );
 }
 
-/** Asks the network's chain nodes. @throws the errors of {@link genesisOf} */
+/** Fetches the genesis document and the current validators from the network's chain nodes. @throws the errors of {@link genesisOf} */
 export async function chainOf(network: Network): Promise<Chain> {
   requireValidators(network);
   const [genesis, seeds] = await Promise.all([genesisOf(network), seedsOf(network)]);
   return { genesis, seeds };
 }
 
-/** Returns the epoch that the company's own node reports, or most chain nodes. A node in epoch 0 may be stuck there, and adds nothing. */
+/**
+ * Returns the current list of validators (the epoch), as the company's own chain node reports it, or otherwise as most chain nodes do.
+ * Later epochs are preferred to epoch 0, because a node may be stuck there, and the genesis document already has that list.
+ */
 async function seedsOf(network: Network): Promise<Seeds | undefined> {
   const asked = await askAll(chainNodesOf(network), (url, signal) =>
     new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).epoch(),
   );
-  // A lone host can restart between two requests. Without seeds, a new validator would never find one that has moved.
+  // Fail if no node is reachable, as happens when the only host restarts between two requests.
+  // Without the current list, the new validator would never find validators that have moved.
   const silences = asked.flatMap((outcome) =>
     outcome.status === 'rejected' && isAppError(outcome.reason, 'SERVICE_UNREACHABLE') ? outcome.reason : [],
   );

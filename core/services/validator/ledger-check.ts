@@ -1,4 +1,7 @@
-/** Checks a whole ledger in the background, and then deletes its spares. */
+/**
+ * Regularly checks a validator's whole ledger (its database of blocks) for damage, in the background.
+ * Once a check has passed, the spares are deleted: the redundant ledger folders of validators that now share this one.
+ */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { type LedgerChoice, removeSpare } from '../../adapters/ledger/spare-ledgers.ts';
 import { isStoreFailure } from '../../ledger/head-record.ts';
@@ -6,7 +9,7 @@ import type { CheckedStore } from '../../ledger/ledger-store.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import type { Stoppable } from '../scheduler/supervised-service.ts';
 
-/** Lets the validators start first. */
+/** The delay before the first check, which lets the validators start first. */
 export const CHECK_AFTER_MS = 10_000;
 const CHECK_EVERY_MS = 14 * 86_400_000;
 const ENTRIES_PER_REPORT = 250_000;

@@ -1,4 +1,8 @@
-/** Opens a ledger with all that exists once for it: the store, the EVM, the pool, the copy from peers and the background check. */
+/**
+ * Opens a validator's ledger, its database of blocks and state.
+ * Several validators can share a ledger, so this module also sets up everything that must exist only once for it: the store, the EVM, the
+ * transaction pool, the folder for a fresh copy from peers, and the background check for damage.
+ */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { CopyFolder } from '../../adapters/ledger/copy-folder.ts';
@@ -25,7 +29,9 @@ export interface LedgerSettings {
   readonly folder: string;
   /** The ledger folders of all validators that share one ledger, including `folder`. Empty for a single validator. */
   readonly sharedFolders: readonly string[];
-  /** Whether a damaged ledger is set aside. That is safe only if the consensus refills the new one. */
+  /**
+   * Whether a damaged ledger is moved aside and replaced. That is safe only if the consensus fetches the lost blocks from other validators.
+   */
   readonly replacesDamaged: boolean;
   readonly genesis: GenesisDocument;
   /** Checks validators' signatures. */
@@ -44,7 +50,7 @@ export interface OpenLedger {
   readonly ledger: Ledger;
   readonly store: LedgerStore;
   readonly keccak256: Keccak256;
-  /** After its `install`, closing makes the copy the ledger. */
+  /** Receives a copy of the ledger from peers. After its `install` was called, closing the ledger replaces it with that copy. */
   readonly copyPlace: CopyPlace;
   /** Writes a snapshot of the ledger to a new folder. */
   copyTo(folder: string): Promise<void>;
@@ -57,7 +63,7 @@ export interface OpenLedger {
  */
 const decoders = new Map<number, TransactionDecoder>();
 
-/** `onFailure` receives what the background check or a backup finds: damage, or a failing disk. */
+/** Opens the chosen ledger folder. `onFailure` is called if the background check or a backup finds damage or a failing disk. */
 export async function openLedger(settings: LedgerSettings, choice: LedgerChoice, onFailure: (error: unknown) => void): Promise<OpenLedger> {
   const { genesis, verify, clock, log } = settings;
   const { folder } = choice;
@@ -104,7 +110,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   };
 }
 
-/** During a copy from peers, the validators keep adding new blocks to their current ledger, `store`. */
+/** Creates the target for a copy from peers. During the copy, the validators keep adding new blocks to their current ledger, `store`. */
 function placeForCopy(copy: CopyFolder, store: LedgerStore) {
   let isInstalled = false;
   const place: CopyPlace = {

@@ -1,4 +1,7 @@
-/** Our extensions to Ethereum's JSON-RPC: genesis document, consensus status, block timings, validator lists and block certificates. */
+/**
+ * The JSON-RPC methods that a validator serves in addition to Ethereum's: the genesis document, the status of the consensus (called
+ * ordering), block timings, validator lists and block certificates.
+ */
 
 import { z } from 'zod';
 import type { GenesisDocument } from '../../ledger/genesis.ts';

@@ -1,4 +1,7 @@
-/** Stores the validators that a network had when a new validator was created. Those of the genesis document may be long gone. */
+/**
+ * Stores a new validator's seeds: the validators that the network had when it was created, which it contacts first.
+ * It cannot rely on the validators of the genesis document, because they may be long gone.
+ */
 import { z } from 'zod';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';

@@ -1,6 +1,7 @@
 /**
- * Keeps one ledger open for the validators that use it (docs/spec/shared-ledger.md).
- * Invariants: no validator runs while the ledger is opened, replaced or closed. A finished copy or damage restarts each of them once.
+ * Lets several validators in one process share one open ledger, their database of blocks (docs/spec/shared-ledger.md).
+ * The ledger is replaced if it is damaged, or if it was far behind and a fresh copy has arrived from peers.
+ * Invariants: no validator runs while the ledger is opened, replaced or closed. Each replacement restarts every validator once.
  */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { setAsideDamaged } from '../../adapters/ledger/ledger-folder.ts';
@@ -14,12 +15,12 @@ import { failureLog } from '../scheduler/service-scheduler.ts';
 import { type Stoppable, stopAll } from '../scheduler/supervised-service.ts';
 import { type LedgerSettings, type OpenLedger, openLedger } from './open-ledger.ts';
 
-/** What one run of a validator may ask for. */
+/** The requests that a running validator can make of its shared ledger. */
 export interface LedgerControls {
   readonly copyPlace: CopyPlace;
   /** Restarts this validator alone. */
   readonly restart: () => void;
-  /** Damage is repaired if possible. Any other error ends all validators of the ledger. */
+  /** Reports an error. Damage is repaired if possible. Any other error ends all validators of the ledger. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -32,7 +33,7 @@ export interface LedgerUser {
 
 const shared = new Map<string, SharedLedger>();
 
-/** Validators of one chain that name the same folders get the same object. */
+/** Returns the shared ledger for these settings. Validators with the same chain and the same folders get the same object. */
 export function ledgerFor({ sharedFolders, genesis }: LedgerSettings): SharedLedger {
   if (sharedFolders.length === 0) return new SharedLedger();
   const key = JSON.stringify([genesisHash(genesis), sharedFolders.toSorted()]);
@@ -43,7 +44,7 @@ export function ledgerFor({ sharedFolders, genesis }: LedgerSettings): SharedLed
 
 class SharedLedger {
   readonly #mutex = createQueue();
-  /** In the order of their arrival. The first one copies from peers. */
+  /** The validators, in the order in which they joined. Only the first copies the ledger from peers. */
   readonly #users = new Set<LedgerUser>();
   readonly #running = new Map<LedgerUser, Stoppable>();
   #opened: OpenLedger | undefined;
@@ -53,7 +54,8 @@ class SharedLedger {
   join(user: LedgerUser): Promise<void> {
     return this.#mutex(async () => {
       if (this.#hasFailed) {
-        // The earlier users know of the failure, and their owners are about to stop them.
+        // Start again with an empty list.
+        // The earlier validators were notified of the failure, and their supervisors are about to stop them.
         this.#users.clear();
         this.#hasFailed = false;
         await this.#close();
@@ -112,7 +114,10 @@ class SharedLedger {
     await this.#start(user);
   }
 
-  /** Each damaged folder is set aside at most once, so the recursion ends. */
+  /**
+   * Opens the best ledger folder. If it is damaged, moves it aside and chooses again.
+   * Each folder is moved aside at most once, so the recursion ends.
+   */
   async #open(settings: LedgerSettings): Promise<OpenLedger> {
     const { folder, sharedFolders, genesis, onEvent } = settings;
     const choice = await chooseLedger(folder, sharedFolders, genesisHash(genesis), failureLog(onEvent, 'ledger-unusable'));
@@ -171,7 +176,7 @@ class SharedLedger {
     };
   }
 
-  /** Skips `step` if `opened` has been replaced meanwhile. Several validators may report the same damage. */
+  /** Queues `step`, but skips it if `opened` has been replaced meanwhile, because several validators may report the same damage. */
   #schedule(opened: OpenLedger, step: () => Promise<void>): void {
     void this.#mutex(async () => {
       if (this.#opened === opened && !this.#hasFailed) await step().catch((error: unknown) => this.#fail(error));

@@ -35,7 +35,7 @@ export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Om
   readonly order: StartOrdering;
   /** Defaults to 127.0.0.1. */
   readonly host?: string;
-  /** Set for the validators of a node. */
+  /** Checks clients' access tokens in a closed network. Set only for validators that run inside a company's node. */
   readonly gate?: RpcGate | undefined;
   /** Called once when a failure stops the production of blocks. The usual cause is a disk error. */
   readonly onFailure?: (error: unknown) => void;
@@ -111,7 +111,10 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
   };
 }
 
-/** A validator times only its own clients' transactions, because the operator adds up the figures of all validators. */
+/**
+ * Records throughput and latency.
+ * A validator measures only its own clients' transactions, because the operator adds up the figures of all validators.
+ */
 function followPace({ ledger, keccak256 }: OpenLedger, ordering: Ordering) {
   const subscriptions: (() => void)[] = [];
   const followed: FollowedLedger = {

@@ -1,6 +1,7 @@
 /**
- * Formats an authority's address, which one company gives to another. The format is `URL#fingerprint`.
- * The fingerprint is a hash of the authority's card. The card contains the authority's name, URL and public keys.
+ * Formats the address of an authority, the service with which a company admits members and issues their keys.
+ * Companies exchange these addresses to run a network together. The format is `URL#fingerprint`.
+ * The fingerprint is a hash of the authority's card, which contains its name, URL and public keys.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -16,7 +17,9 @@ export const authorityInfoSchema = z.object({
   version: z.literal(3),
   card: authorityCard,
   network: z.object({ chainId: z.int().positive(), contract: hexOfLength(20).nullable() }).nullable(),
-  /** Whether the authority's chain nodes prove their state to it. Absent in releases that verify nothing. */
+  /**
+   * Whether the authority verifies the answers of its chain nodes with state proofs. Older releases, which verify nothing, omit this field.
+   */
   verifiesReads: z.boolean().optional(),
 });
 export type AuthorityInfo = z.infer<typeof authorityInfoSchema>;

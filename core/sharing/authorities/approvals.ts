@@ -1,4 +1,8 @@
-/** HTTP bodies for approvals, proposals and signatures (docs/spec/formats-authorities.md). */
+/**
+ * The HTTP bodies with which the companies that run a network agree on an action, such as a payment (docs/spec/formats-authorities.md).
+ * Each company has an operator and a service called its authority. One operator proposes a contract call, the others approve or refuse it,
+ * and their authorities sign it. The call is executed once a majority has signed.
+ */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -23,8 +27,8 @@ export function deadlineAfter(nowSeconds: number): number {
 }
 
 /**
- * The deadline of every payment of starting coins: the end of the year 9999.
- * Companies that approve a member on different days thus sign the same call, which the contract executes only once.
+ * The deadline of every payment of a new member's starting coins: the end of the year 9999.
+ * Companies that approve the member on different days therefore sign the same call, which the contract executes only once.
  */
 export const STARTING_COINS_UNTIL = 253_402_300_799;
 
@@ -32,7 +36,10 @@ export function paysStartingCoins({ data, until }: AuthoritiesCall): boolean {
   return data === '0x' && until === STARTING_COINS_UNTIL;
 }
 
-/** Whether a signature would stay valid after the operator sees the proposal expire. The proposer's clock may be in the next day. */
+/**
+ * Whether a signature would stay valid after the operator sees the proposal expire.
+ * One extra day is allowed, because the proposer's clock may already be past midnight.
+ */
 export function outlivesProposal(call: AuthoritiesCall, nowSeconds: number): boolean {
   return !paysStartingCoins(call) && call.until > deadlineAfter(nowSeconds + DAY_SECONDS);
 }
@@ -47,7 +54,7 @@ export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
 
 const wordsSchema = localizedTextShape(z.string().max(20_000), 8);
 
-/** What one company says about a proposal. Nothing but the display depends on it. */
+/** One company's comment on a proposal. It is only displayed, and has no effect on the decision. */
 const commentSchema = z.object({
   isRefusal: z.boolean(),
   reason: reasonSchema,
@@ -82,7 +89,7 @@ export const approvalSchema = z.object({
   comments: z.array(commentSchema.extend({ company })).optional(),
   /** Set if the proposal is a call of the contract `Authorities`. */
   call: callSchema.optional(),
-  /** The authority signs such a call only after a majority has approved it. */
+  /** Whether the call pays a new member's starting coins. The authority signs such a call only after a majority has approved it. */
   isStartingCoins: z.boolean().optional(),
 });
 /** A proposal, and the decision of one operator about it. */

@@ -1,4 +1,8 @@
-/** Writes the text that an operator reads about a proposed change. Compares the current state with the proposed state. */
+/**
+ * Describes a proposed change to the network, so an operator can decide whether to approve it.
+ * Each function compares the current state with the proposed one, and lists the differences in plain sentences.
+ * They cover the validators, the market's storage nodes, the chain nodes, and the coin's exchange rates.
+ */
 import canonicalize from 'canonicalize';
 import { hostAndPort } from '../../base/hosts.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
@@ -20,7 +24,7 @@ export function validatorChangeWords(present: ValidatorList, next: ValidatorList
   return listed([...removed, ...added], ' ');
 }
 
-/** Names only the group that comes or goes, although later groups get other numbers. */
+/** Describes a change that adds or removes a group of validators. Only that group is named, although the groups after it are renumbered. */
 function groupChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
   const only = (list: ValidatorList, groups: ValidatorList) => list.map((group) => (groups.includes(group) ? group : []));
   const longer = next.length > present.length ? next : present;

@@ -1,6 +1,7 @@
 /**
- * Signs contract calls and checks their signatures.
- * The contract `Authorities` executes a call once a majority of the authorities has signed that call.
+ * Signs the contract calls with which the companies that run a network act together, and checks their signatures.
+ * Each company signs through its own service, called an authority.
+ * The contract `Authorities` executes a call once a majority of the authorities has signed it.
  */
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';

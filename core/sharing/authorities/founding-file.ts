@@ -1,5 +1,7 @@
 /**
- * Defines `POST /v3/founding`, and the rules for the first network file when several companies found a network (docs/spec/authorities.md).
+ * Checks the first network file, the signed list of services and contracts, when several companies found a network together
+ * (docs/spec/authorities.md). Each company's key service, its authority, receives the file through `POST /v3/founding`.
+ * It signs only if the file describes the new network that its operator has approved.
  */
 
 import { z } from 'zod';
@@ -33,7 +35,8 @@ export function withHash(engine: PairingEngine, parameters: Hex): FoundedParamet
 /** Whether `network` is the new network that the operators approved, and has the public parameters that the founders generated. */
 export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
-  // The founders have approved no rate, no agreement, and no block after the genesis block.
+  // Refuse settings that the founders have not approved: exchange rates, a number of chain nodes that must agree, or a checkpoint after the
+  // genesis block.
   if (authorities === undefined || network.rates !== undefined) return false;
   if (network.agreement !== undefined || (network.checkpoint?.height ?? 0) > 0) return false;
   const { name, chain, authority, firstBlock, nodes, checkpoint } = network;

@@ -1,4 +1,7 @@
-/** Combines the decisions of all authorities on one person's application. */
+/**
+ * Computes the overall status of an application for membership. If several companies run a network, each decides on the application through
+ * its own service, called an authority. The applicant is admitted once a majority has approved.
+ */
 import { assert } from '../../base/assert.ts';
 import { entityRolesAll } from '../chain-reader.ts';
 import type { ApplicationState, ApplicationStatus } from '../pkg-messages.ts';

@@ -1,4 +1,8 @@
-/** Decides which authorities may read the data of an unconfirmed sale, and from when (docs/spec/authorities.md, "Judges"). */
+/**
+ * Decides who may read the data of a sale that the buyer has not confirmed, and from when (docs/spec/authorities.md, "Judges").
+ * The authorities, the key services of the companies that run the network, then act as judges and check the data.
+ * To show it to as few companies as possible, they get access in turns, in an order that is derived from the offer's id.
+ */
 
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError } from '../../base/app-error.ts';
@@ -36,7 +40,7 @@ export function judgesOf(network: Network): { readonly names: string[]; readonly
 }
 
 /**
- * Returns the PKG's account if the PKG is the only judge of `market`.
+ * Returns the account of the network's single key service (the PKG), if it is the only judge of `market`.
  * Returns null if the authorities judge that market together, through the contract `Authorities`.
  */
 export function soleJudgeOf(network: Network, market: Hex): Hex | null {

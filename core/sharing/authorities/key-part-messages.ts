@@ -1,4 +1,8 @@
-/** The bodies of `POST /v3/key-parts` (docs/spec/formats-authorities.md). */
+/**
+ * The bodies of `POST /v3/key-parts`, which requests a decryption key from the authorities (docs/spec/formats-authorities.md). Each
+ * authority is one company's service, and holds only a share of the network's master secret. It therefore returns one encrypted part of the
+ * key for the given identity, a text that serves as the public key. The requester combines the parts of a majority.
+ */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';

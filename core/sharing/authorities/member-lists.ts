@@ -1,4 +1,9 @@
-/** Compares the other authorities' lists of members, to find those that this authority should keep (docs/spec/authorities.md). */
+/**
+ * Each company that runs the network has an authority, a service that admits members and keeps its own list of them.
+ * After the set of authorities has changed, too few of the current ones may have approved a member, who then cannot renew.
+ * This file compares the other authorities' lists to find the members that this authority should keep, and writes the text that asks its
+ * operator to approve them (docs/spec/authorities.md).
+ */
 
 import { z } from 'zod';
 import { nameSkeleton, withoutJoiners } from '../../base/names.ts';
@@ -12,7 +17,10 @@ import { largestGroup } from './panel.ts';
 export const memberSchema = applicantSchema.extend({ applicantKey: hexOfLength(32) });
 export type Member = z.infer<typeof memberSchema>;
 
-/** `approved` is only the company's own decision. `admitted` adds that a majority has admitted the member. */
+/**
+ * A member in one authority's list. `approved` means that this authority's company has approved the member.
+ * `admitted` means that a majority of the authorities has admitted the member as well.
+ */
 const entrySchema = memberSchema.extend({ state: z.enum(['approved', 'admitted', 'revoked']) });
 export type MemberEntry = z.infer<typeof entrySchema>;
 const memberName = z.object({ applicantKey: hexOfLength(32), name: companyNameSchema });
@@ -55,11 +63,14 @@ export function countNames(lists: readonly (readonly MemberName[])[]): { name: M
   return [...Map.groupBy(distinct, keyOf).values()].map((same) => ({ name: same[0] as MemberName, companies: same.length }));
 }
 
-/** `known` holds the authority's own applications. They help to spot a company that lists its own key under a member's name. */
+/**
+ * Writes the text that asks the operator to keep these members. It warns if a name also appears with another key, because a company could
+ * list its own key under a member's name. `known` holds this authority's own applications, which are searched for such names too.
+ */
 export function keepingWords(endorsements: readonly Endorsement[], known: readonly Member[]): Sentence {
   const byName = Map.groupBy([...known, ...endorsements.map(({ member }) => member)], ({ name }) => nameSkeleton(name));
   const lines = endorsements.map(({ member: { applicantKey, name, contact, roles }, companies }) => {
-    // The quotes keep a name from passing for a part of the sentence.
+    // Quote the name, so that a crafted name cannot look like a part of our own sentence.
     const person = JSON.stringify(`${name} <${contact}>`);
     const line = say`${person} (${roleWords(roles)}) is a member according to ${companies.join(', ')}.`;
     const hasNamesake = byName.get(nameSkeleton(name))?.some((other) => other.applicantKey !== applicantKey);

@@ -1,6 +1,7 @@
 /**
- * Builds the panel, which is the list of authorities to which a client sends its requests.
- * Also builds the error that a client reports if fewer than a majority of the authorities answer.
+ * The authorities are the services that admit members and issue their keys, and a client needs answers from a majority of them.
+ * This file builds the panel, which is the list of authorities to which a client sends its requests.
+ * It also builds the error that the client reports if too few of them answer.
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -24,7 +25,10 @@ export interface Panel {
   readonly state: AuthoritiesState | null;
 }
 
-/** Returns the authorities of `state`, or those of the network file if `state` is null. A PKG of version 1 counts as one authority. */
+/**
+ * Returns the authorities of `state`, or those of the network file if `state` is null.
+ * The single key service (PKG) of a version 1 network counts as one authority.
+ */
 export function panelOf({ authorities, name, pkg, authority }: Network, state: AuthoritiesState | null): Panel {
   const cards = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress, authority }];
   const accounts = state?.accounts ?? cards.map(({ account }) => account);

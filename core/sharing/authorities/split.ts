@@ -1,5 +1,7 @@
 /**
- * The rules for markets that were deployed before the PKG was split into several authorities (docs/spec/version-1.md, "Splitting a PKG").
+ * A network of version 1 has a single key service (PKG), which also judges disputed sales.
+ * It can later be split into several authorities, but the market contracts from before the split keep the old PKG as their only judge.
+ * This file holds the rules for those markets (docs/spec/version-1.md, "Splitting a PKG").
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';

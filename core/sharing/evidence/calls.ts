@@ -1,4 +1,7 @@
-/** The contract calls that evidence contains, and the port that decodes them with the contracts' ABIs. */
+/**
+ * An evidence file lets an auditor verify a finished trade offline, and contains the trade's transactions. This file declares the arguments
+ * of the contract calls in those transactions, and the interface that decodes them with the contracts' ABIs.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { Log } from '../../ledger/receipt.ts';
 import type { ContractProof } from '../../proofs/proof.ts';

@@ -1,6 +1,7 @@
 /**
- * The document `evidence.json`, from which a verifier derives everything else in an evidence file (docs/spec/evidence.md).
- * It holds only signed, certified or proved bytes. It states no price, party or outcome, so there is no claim that could go unchecked.
+ * An evidence file lets an auditor verify a finished trade offline. This file defines its main part, `evidence.json`, from which the
+ * verifier derives everything else (docs/spec/evidence.md). That document holds only signed, certified or proved bytes. It states no price,
+ * party or outcome, so it makes no claim that could go unchecked.
  */
 
 import canonicalize from 'canonicalize';
@@ -16,7 +17,10 @@ import { unreadableEvidence } from './refusals.ts';
 
 export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;
 export const DOCUMENT_BYTES_MAX = 16 * 2 ** 20;
-/** Enough for 15 million readings. The evidence of a larger table leaves these proofs out, and says so. */
+/**
+ * The most proofs of readings that evidence can hold, which is enough for 15 million readings.
+ * The evidence of a larger table omits these proofs, and says so.
+ */
 export const READINGS_PROOFS_MAX = 5000;
 const VALIDATOR_CHANGES_MAX = 1000;
 const GENESIS_LENGTH_MAX = 2 ** 20;
@@ -31,7 +35,10 @@ export function mapSteps<From, To>(steps: Steps<From>, convert: (value: From, na
   return Object.fromEntries(stepNames.map((name) => [name, convert(steps[name], name)])) as Steps<To>;
 }
 
-/** Checks the length first, because Zod would otherwise collect an issue for each of a million items. */
+/**
+ * Returns a schema for a bounded array.
+ * It checks the length before the items, because Zod would otherwise collect an issue for each of a million items.
+ */
 const listOf = <Item extends z.ZodType>(item: Item, lengthMax: number) =>
   z.custom<z.input<Item>[]>((value) => Array.isArray(value) && value.length <= lengthMax).pipe(z.array(item));
 const stepsOf = <Step extends z.ZodType>(step: Step) =>
@@ -71,7 +78,10 @@ const documentSchema = z.strictObject({
   chain: z.discriminatedUnion('kind', [ownChain, externalChain]),
   /** Either all proofs of the offered columns' readings, column by column and in order, or none. */
   readings: listOf(readingsProof, READINGS_PROOFS_MAX),
-  /** Null without the table. The table's root also covers the hash of the file from which the owner imported it. */
+  /**
+   * Null if the evidence does not include the traded table. `originalSha256` is the hash of the file from which the owner imported the
+   * table. The verifier needs it because the table's root hash covers it.
+   */
   table: z.strictObject({ originalSha256: hexOfLength(32).nullable() }).nullable(),
 });
 export type Evidence = z.infer<typeof documentSchema>;

@@ -1,4 +1,7 @@
-/** The text files inside an evidence file. A verifier writes them again from what it has verified, and refuses any difference. */
+/**
+ * Generates the text files inside an evidence file, which is the archive with which an auditor verifies a trade offline.
+ * The verifier generates these files again from the facts that it has verified, and refuses the evidence if any file differs.
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { toHex, utf8 } from '../../base/bytes.ts';
 import { canonicalJson, type Evidence } from './document.ts';

@@ -1,4 +1,8 @@
-/** Says in words what verified evidence shows, and what it leaves open. Call these functions only after every check has passed. */
+/**
+ * An evidence file lets an auditor verify a finished trade offline.
+ * This file writes the sentences that the auditor sees afterwards: how the trade ended, what was checked, and what the evidence does not
+ * prove. The sentences assume success, so call these functions only after every check has passed.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import { coverageOf } from '../../proofs/conditions/coverage.ts';

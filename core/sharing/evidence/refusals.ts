@@ -1,4 +1,6 @@
-/** The errors of saving and verifying evidence. */
+/**
+ * The errors that can occur when a user saves or verifies an evidence file, the ZIP archive with which an auditor checks a trade offline.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Writes `report.txt`, which describes a trade for a reader without Vouchsafe.
+ * Writes `report.txt`, the part of a trade's evidence file that a person can read without Vouchsafe.
  * The text is part of the file format: a verifier compares it byte for byte, so that nobody can edit the report of valid evidence.
- * Any change of wording therefore needs a new version of the format. For the same reason, this file takes no texts from the screens.
+ * Any change of wording therefore needs a new version of the format. For the same reason, this file shares no texts with the app's screens.
  */
 import { formatCoins, isFree } from '../../base/coins.ts';
 import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
@@ -50,7 +50,7 @@ const factTexts: Readonly<Record<string, string>> = {
 
 const outlierWarning = "The owner's import counted some readings as missing, such as outliers. No proof covers those readings.";
 
-/** `keyHashes` has the SHA-256 of each circuit's file in the folder `keys`. */
+/** Returns the text of the report. `keyHashes` maps each circuit to the SHA-256 of its verifying key in the evidence's folder `keys`. */
 export function writeReport(evidence: Evidence, trade: RecordedTrade, keyHashes: ReadonlyMap<string, string>): string {
   const { price, exclusiveUntil } = trade.terms;
   const { terms, outliers } = statedIn(trade.offerDescription);
@@ -159,13 +159,16 @@ function describeSteps({ steps }: RecordedTrade): string[] {
   });
 }
 
-/** A request can be exclusive until a time that is too late for a date. */
+/** Formats Unix seconds as UTC. A request can be exclusive until a time beyond the range of `Date`, which is shown as "the end of time". */
 function formatTime(seconds: number): string {
   const time = new Date(seconds * 1000);
   return Number.isNaN(time.getTime()) ? 'the end of time' : time.toISOString().replace('T', ' ').replace('.000Z', ' UTC');
 }
 
-/** Keeps a member's text on one line and in its direction. The ranges are spelled out, because Unicode's classes grow with each version. */
+/**
+ * Quotes a text that a member wrote, and escapes the characters that could break the line or reverse the writing direction.
+ * The ranges are spelled out because Unicode's character classes grow with each version, and the report must never change.
+ */
 function quoted(text: string): string {
   const invisible = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g;
   return JSON.stringify(text).replace(invisible, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);

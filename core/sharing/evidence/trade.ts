@@ -1,6 +1,7 @@
 /**
- * The second stage of verifying evidence: do the five transactions form one trade?
- * Each id is computed from the calls, as the contracts do, so a step of another trade never fits.
+ * The second stage of verifying an evidence file, with which an auditor checks a trade offline. transactions.ts has checked each of the
+ * five transactions by itself (request, record, offer, purchase and ending). This file checks that together they form one trade.
+ * It computes each id from the calls, as the contracts do, so a transaction of another trade never fits.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -36,7 +37,7 @@ export interface TradeProof {
   readonly proof: Groth16Proof;
 }
 
-/** What the transactions say. The caller must still verify `proofs`. */
+/** The facts of a trade, as read from its transactions. The caller must still verify `proofs`. */
 export interface RecordedTrade {
   readonly market: TradeMarket;
   readonly steps: Steps<CheckedTransaction>;
@@ -66,7 +67,7 @@ export interface CheckTools {
   readonly hash: FieldHash;
 }
 
-/** @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
+/** Checks that the transactions belong to one trade, and returns its facts. @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
 export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly ReadingsProof[], tools: CheckTools): RecordedTrade {
   const { network, codec, hash } = tools;
   const { chainId } = network.chain;
@@ -146,14 +147,21 @@ function demand(holds: boolean, reason: Sentence): asserts holds {
   if (!holds) throw new VerificationError(reason);
 }
 
-/** Replaced validators can still sign blocks of their own time. The order keeps them from giving a later trade a false ending. */
+/**
+ * Whether the steps were recorded in the order of a real trade. Replaced validators can still sign blocks for the time in which they
+ * served. Without this check, they could use such an old block to give a later trade a false ending.
+ */
 function isInOrder({ request, record, offer, purchase, ending }: Steps<CheckedTransaction>): boolean {
   const precedes = ({ block: earlier }: CheckedTransaction, { block: later }: CheckedTransaction) =>
     earlier === null || later === null || (earlier.hash === later.hash ? earlier.index < later.index : earlier.height < later.height);
   return precedes(request, offer) && precedes(record, offer) && precedes(offer, purchase) && precedes(purchase, ending);
 }
 
-/** Each of these functions emits an event, and a failed transaction has no logs. A block can contain failed transactions. */
+/**
+ * Returns the arguments of a transaction that has successfully called `method` on one of `contracts`, and throws otherwise.
+ * A block can contain failed transactions.
+ * We recognise success by the logs, because each of these functions emits an event, and a failed transaction has no logs.
+ */
 function successfulCall<Method extends keyof CallArguments>(
   { hash, to, data, block }: CheckedTransaction,
   method: Method,
@@ -166,7 +174,10 @@ function successfulCall<Method extends keyof CallArguments>(
   return call;
 }
 
-/** The outcome comes from the market's event, because the judges end a trade through their own contract. */
+/**
+ * Returns how the trade ended, or null on an external chain. The outcome is read from the market's event and not from the call, because the
+ * authorities that judge a sale end it through their own contract.
+ */
 function outcomeIn({ block }: CheckedTransaction, market: Hex, offerId: bigint, codec: MarketCodec): FinalOutcome | null {
   if (block === null) return null;
   const endings = block.logs.filter(({ address }) => address === market).map((log) => codec.ending(log));
@@ -179,7 +190,10 @@ function requirementProof(name: string, signals: readonly bigint[], proof: Groth
   return { name, circuit: 'requirement', publicSignals: signals.map(String), proof };
 }
 
-/** A column's proofs must form a chain of states that starts and ends with 0 (docs/spec/proofs.md, "The statement `readings`"). */
+/**
+ * Checks that the proofs of the readings are complete, and returns them for verification.
+ * A column's proofs must form a chain of states that starts and ends with 0 (docs/spec/proofs.md, "The statement `readings`").
+ */
 function linkReadings(readings: readonly ReadingsProof[], summaries: readonly bigint[]): TradeProof[] {
   if (readings.length === 0) return [];
   const incomplete = say`the proofs of the readings are incomplete, or belong to other columns`;

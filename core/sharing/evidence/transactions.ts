@@ -1,6 +1,7 @@
 /**
- * The first stage of verifying evidence: who signed each of the five transactions, and did the validators make it final?
- * Trust starts at the genesis hash in the verifier's network file, and follows each change of the validators from there.
+ * The first stage of verifying an evidence file, with which an auditor checks a trade offline. For each of the trade's five transactions,
+ * this file finds out who signed it, and checks that the validators made its block final. Trust starts at the genesis hash in the auditor's
+ * network file, and follows each change of the validators from there. trade.ts is the second stage.
  */
 import { Transaction } from 'ethers/transaction';
 import { isAppError } from '../../base/app-error.ts';
@@ -37,7 +38,11 @@ export interface CheckedTransaction {
   readonly block: FinalPlace | null;
 }
 
-/** `verifier` is null if the network uses an external chain. @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
+/**
+ * Checks the signature and the block of each transaction.
+ * `verifier` is null if the network uses an external chain, whose blocks cannot be checked.
+ * @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK`
+ */
 export function checkTransactions(chain: Evidence['chain'], network: Network, verifier: ChainVerifier | null): Steps<CheckedTransaction> {
   // The network file decides whether certificates are needed. Otherwise a forger would simply leave them out.
   if (chain.kind === 'external' && verifier === null) return mapSteps(chain.steps, (raw) => ({ ...signedCall(raw, network), block: null }));
@@ -59,7 +64,8 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
     epochs.push(next);
     epochEnds.push({ height: header.height, hash });
   }
-  // Validators who were replaced at the checkpoint still have their keys, so they could sign a later history without that change.
+  // The checkpoint is a block that the network file names. Later steps must descend from it, because validators that were replaced there
+  // still have their keys, and could sign a history in which they were never replaced.
   const passesCheckpoint = epochEnds.some(({ height, hash }) => height === checkpoint?.height && hash === checkpoint.hash);
 
   return mapSteps(chain.steps, (step) => {
@@ -102,7 +108,7 @@ function certify(entry: CertifiedTransaction, epochs: readonly LedgerEpoch[], ve
 function genesisIn(chain: OwnChainEvidence): GenesisDocument {
   try {
     const genesis = parseGenesisDocument(tryParseJson(chain.genesis));
-    // Anything that parsing drops would be in the file without being covered by the hash.
+    // Require the exact canonical text. Otherwise the file could hold extra fields, which parsing drops and the hash does not cover.
     if (canonicalJson(genesis) === chain.genesis) return genesis;
   } catch (error) {
     if (!isAppError(error)) throw error;

@@ -1,6 +1,10 @@
 /**
- * The file with which a maker invites a customer to supply a fleet (docs/spec/invited-fleets.md). Its key must not reach a log.
- * Invariant: the code names the maker, and the maker's signature covers all but the admission and the mandate.
+ * A machine maker collects the readings of its customers' machines in one table, called a fleet.
+ * This file creates and checks the invitation that the maker sends to each customer (docs/spec/invited-fleets.md).
+ * The invitation holds a secret key, which must never be logged.
+ * The customer authenticates the invitation with a code that the maker tells it by phone. The code identifies the maker's account.
+ * That account's signature covers everything except the admission (the operator's advance approval of the customer) and the mandate (the
+ * customer's authorisation of a delegate, its unattended gateway).
  */
 import canonicalize from 'canonicalize';
 import { hashMessage } from 'ethers/hash';
@@ -24,15 +28,18 @@ const FORMAT = 'vouchsafe-invitation-2';
 
 export const mandateSchema = z.strictObject({ delegate: hexOfLength(20), signature: hexOfLength(65) });
 
-/** It has no field for a source, a series, a path, a price or a time, so it cannot choose what leaves. */
+/**
+ * What the maker asks for. There is deliberately no field for a source, a series, a path, a price or a time, so the maker cannot choose
+ * which of the customer's data is sent.
+ */
 const fleetSchema = z.object({
-  /** Opens the mailbox. */
+  /** The secret that opens the mailbox at the storage nodes, through which maker and customer exchange messages. */
   key: hexOfLength(32),
   /** The account of the home that holds the fleet. */
   maker: hexOfLength(20),
-  /** The maker's public key for its customers' letters. */
+  /** The maker's public key, with which the customer encrypts its messages. */
   boxKey: hexOfLength(32),
-  /** The content of a template's file. */
+  /** The columns and periods that the fleet expects, in the format of a template file. */
   template: z.record(z.string(), z.unknown()),
   terms: termsSchema.shape.text.nullable(),
   machinesMax: z.int().min(1).max(CUSTOMER_MACHINES_MAX),
@@ -43,13 +50,13 @@ const fileSchema = invitationExtrasSchema.extend({
   format: z.literal(FORMAT),
   fleet: fleetSchema,
   signature: hexOfLength(65),
-  /** Added by the customer, whose pseudonym signs for its delegate. */
+  /** The customer adds this signature to let its delegate use the invitation. */
   mandate: mandateSchema.optional(),
   network: z.string(),
 });
 export type FleetInvitation = Omit<z.infer<typeof fileSchema>, 'format'>;
 
-/** What names one invitation. */
+/** The fields that identify one invitation. */
 export type InvitationKey = Pick<FleetInvitation['fleet'], 'key' | 'maker'>;
 
 export function invitationIdOf({ key, maker }: InvitationKey): Hex {
@@ -57,8 +64,9 @@ export function invitationIdOf({ key, maker }: InvitationKey): Hex {
 }
 
 /**
- * Returns 96 bits of a hash of the maker's address. The maker's signature extends the code to the network.
- * An operator chooses the network's signer, so a hash of both would let it find two files with one code in 2^48 tries.
+ * Returns the code that the maker tells its customers by phone: 96 bits of a hash of the maker's address.
+ * The network is not part of the hash, and is covered by the maker's signature instead.
+ * An operator chooses the network's signer, so a hash of both would let the operator find two files with the same code in 2^48 tries.
  */
 export function makerCode(maker: Hex): string {
   return inGroups(toHex(derived(fromHex(maker), 'maker-code')).slice(2, 26));
@@ -68,12 +76,15 @@ export function boxKeyOf({ privateKey }: ChainAccount, key: Hex): MessageKey {
   return messageKeyFrom(derived(privateKey, 'fleet-box', key));
 }
 
-/** The key of a customer's first invitation. A maker who has lost its documents gets the same mailbox again. */
+/**
+ * Derives the key of a customer's first invitation from the maker's account.
+ * A maker who has lost its stored state therefore gets the same mailbox when it invites that customer again.
+ */
 export function firstKeyOf({ privateKey }: ChainAccount, tableId: Hex, customer: string): Hex {
   return toHex(derived(privateKey, 'fleet-key', tableId, toHex(utf8(nameKey(customer)))));
 }
 
-/** Names that differ only in case are one name. */
+/** Normalises a name for comparison, so that names that differ only in case count as equal. */
 export const nameKey = (name: string): string => name.normalize().toLowerCase();
 
 function signedDigest({ invitee, from, fleet, network }: Omit<FleetInvitation, 'signature'>): string {
@@ -99,7 +110,11 @@ export function fleetInvitationText({ invitee, from, admission, fleet, signature
   return `${JSON.stringify({ format: FORMAT, invitee, from, admission, fleet, signature, mandate, network }, null, 2)}\n`;
 }
 
-/** Returns null if the text is no invitation to a fleet. Does not check the network file. @throws AppError `INVITATION_FALSE` */
+/**
+ * Parses an invitation to a fleet, and checks the maker's signature. Returns null if the text is not such an invitation.
+ * Does not check the embedded network file.
+ * @throws AppError `INVITATION_FALSE`
+ */
 export function fleetInvitationIn(text: string): FleetInvitation | null {
   const file = text.length > INVITATION_LENGTH_MAX ? undefined : fileSchema.safeParse(tryParseJson(text.trim(), finite)).data;
   if (file === undefined) return null;
@@ -112,7 +127,7 @@ export function fleetInvitationIn(text: string): FleetInvitation | null {
   });
 }
 
-/** A number such as 1e999 has no canonical form. */
+/** A JSON reviver that replaces an infinite number, such as 1e999, with null, because canonical JSON cannot represent it. */
 const finite = (_: string, value: unknown) => (typeof value === 'number' && !Number.isFinite(value) ? null : value);
 
 /** @throws AppError `INVITATION_UNREADABLE`, `INVITATION_FALSE`, `TEMPLATE_INVALID` */
@@ -126,21 +141,29 @@ export function readFleetInvitation(text: string): FleetInvitation & { readonly 
   });
 }
 
-/** It names the maker, so a delegate that gets the mandate needs no code. */
+/**
+ * The hash that a customer signs for its delegate. It covers the maker's address, so the delegate need not check the maker's code again.
+ */
 const mandateDigest = ({ key, maker }: InvitationKey, delegate: Hex) =>
   hashMessage(derived(fromHex(key), 'fleet-mandate', maker, delegate));
 
-/** Lets one delegate supply machines under one invitation, in the customer's place. */
+/** Signs a mandate, which lets one delegate supply machines under one invitation on the customer's behalf. */
 export function signFleetMandate(customer: ChainAccount, invitation: InvitationKey, delegate: Hex): Hex {
   return signDigest(customer, mandateDigest(invitation, delegate));
 }
 
-/** Returns the pseudonym for which an author writes. With a malformed mandate, it writes for itself. */
+/**
+ * Returns the customer on whose behalf `author` writes, which is the signer of the mandate.
+ * If the mandate is missing or malformed, returns the author itself.
+ */
 export function customerOf(invitation: InvitationKey, author: Hex, mandate: Hex | undefined): Hex {
   return (mandate && signerOfDigest(mandate, mandateDigest(invitation, author))) ?? author;
 }
 
-/** No error shows the right code, because the user must get it in another way than the file. */
+/**
+ * Throws unless the user has typed the maker's code.
+ * The errors never show the right code, because the user must get it from the maker, and not from the file.
+ */
 export function requireMakerCode(maker: Hex, typed: string | undefined): void {
   if (typed === undefined)
     throw new AppError('INVITATION_CODE_NEEDED', {

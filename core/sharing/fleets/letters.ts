@@ -1,6 +1,8 @@
 /**
- * What a maker and its customer write into their mailbox (docs/spec/invited-fleets.md). A letter holds its author's whole state.
- * The mailbox proves who has written a letter. This file decides who can read it.
+ * A machine maker and each customer who supplies its fleet exchange messages, called letters, through a mailbox at the storage nodes
+ * (docs/spec/invited-fleets.md). The customer's letter lists its machines, and the maker's letter says which of them have joined.
+ * Each letter holds its author's whole state, and not just a change. This file defines the letters and encrypts them.
+ * The mailbox proves who has written them.
  */
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
@@ -17,12 +19,15 @@ import { templateSchema } from '../listings/template.ts';
 import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';
 import { CUSTOMER_MACHINES_MAX, DECISIONS_MAX, MACHINE_NAME_MAX, refusalCauses, SECOND_USES_MAX } from './limits.ts';
 
-/** Without a slash, no customer can name a machine into another customer's names. */
+/**
+ * Whether a customer may give a machine this name.
+ * The fleet calls the machine `customer/machine`, so with a slash the name could pass for one of another customer's machines.
+ */
 export const isMachineName = (name: string): boolean =>
   name !== '' &&
   name.length <= MACHINE_NAME_MAX &&
   name === name.trim() &&
-  // Operations replace such characters, so the maker could not name the machine to remove it.
+  // Refuse invisible characters. They are replaced in user input, so the maker could never enter the name to remove the machine.
   name === visibleText(name) &&
   isVisibleName(name) &&
   !name.includes('/');
@@ -30,7 +35,10 @@ export const isMachineName = (name: string): boolean =>
 const offeredMachineSchema = z.object({
   name: z.string().refine(isMachineName),
   state: z.enum(['running', 'paused', 'ended']),
-  /** The secrets of the machine's share. Its signed listing says all the rest. */
+  /**
+   * The secrets with which the maker subscribes to the machine's readings.
+   * All other details are in the signed listing that `listingId` names.
+   */
   share: z.object({
     shareId: hexOfLength(8),
     key: hexOfLength(32),
@@ -46,13 +54,16 @@ export type OfferedMachine = z.infer<typeof offeredMachineSchema>;
 
 export const customerLetterSchema = z.object({
   version: z.literal(1),
-  /** Only in a delegate's letter. */
+  /** The customer's signed authorisation. Set only if its delegate (an unattended gateway) wrote the letter. */
   mandate: hexOfLength(65).optional(),
   machines: z.array(offeredMachineSchema).max(CUSTOMER_MACHINES_MAX),
 });
 export type CustomerLetter = z.infer<typeof customerLetterSchema>;
 
-/** Every holder of the file can read it, so it has no names. */
+/**
+ * The maker's letter. It contains no names, because anybody who has the invitation file can read it.
+ * `bound` is the account that counts as the customer, and `secondUses` are other accounts that have used the invitation.
+ */
 export const makerLetterSchema = z.object({
   version: z.literal(1),
   bound: hexOfLength(20).nullable(),
@@ -60,12 +71,15 @@ export const makerLetterSchema = z.object({
   isWithdrawn: z.boolean(),
   template: templateSchema,
   machinesMax: z.int().min(1).max(CUSTOMER_MACHINES_MAX),
-  /** By the id of the share. A machine without a refusal has joined. */
+  /** The maker's decision on each machine, which `shareId` identifies. A null `refusal` means that the machine has joined. */
   decisions: z.array(z.object({ shareId: hexOfLength(8), refusal: z.enum(refusalCauses).nullable() })).max(DECISIONS_MAX),
 });
 export type MakerLetter = z.infer<typeof makerLetterSchema>;
 
-/** A box that was copied into another mailbox, or under another author, does not open. */
+/**
+ * Returns the label that ties an encrypted letter to its mailbox and author.
+ * A letter that is copied into another mailbox, or under another author, then fails to decrypt.
+ */
 function labelOf(invitation: InvitationKey, author: Hex): BoxLabel {
   return { purpose: 'fleet-letter', context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
 }
@@ -74,14 +88,14 @@ const holdersKey = ({ key }: InvitationKey) => messageKeyFrom(derived(fromHex(ke
 
 async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, schema: z.ZodType<Letter>): Promise<Letter | null> {
   const bytes = await openBox(key, label, box).catch((error: unknown) => {
-    // Any holder of the file can write such a box.
+    // Anybody who has the invitation can write a letter that claims a newer format, so treat it as invalid instead of throwing.
     if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
     throw error;
   });
   return bytes && (schema.safeParse(tryParseJson(new TextDecoder().decode(bytes))).data ?? null);
 }
 
-/** The letter holds the secrets of shares, so only the maker can open it. */
+/** Encrypts a customer's letter for the maker alone, because it holds the secrets for access to the machines' data. */
 export function sealCustomerLetter(
   random: Random,
   invitation: InvitationKey & { readonly boxKey: Hex },
@@ -100,7 +114,10 @@ export function sealMakerLetter(random: Random, invitation: InvitationKey, lette
   return sealBox(random, holdersKey(invitation).publicKey, labelOf(invitation, invitation.maker), utf8(JSON.stringify(letter)));
 }
 
-/** Any holder of the file can make such a box. The caller must have checked that the maker has signed it. */
+/**
+ * Decrypts the maker's letter, or returns null if it is invalid.
+ * Anybody who has the invitation can encrypt such a letter, so the caller must have checked the maker's signature.
+ */
 export function openMakerLetter(invitation: InvitationKey, box: Uint8Array): Promise<MakerLetter | null> {
   return open(holdersKey(invitation), labelOf(invitation, invitation.maker), box, makerLetterSchema);
 }

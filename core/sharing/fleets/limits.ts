@@ -1,15 +1,24 @@
-/** The bounds of an invited fleet (docs/spec/invited-fleets.md). Windows may import this file. */
+/**
+ * The size limits of an invited fleet, in which a machine maker collects the readings of the customers that it has invited
+ * (docs/spec/invited-fleets.md). The app's user interface may import this file.
+ */
 
-/** With a slash between them, both names fit into a machine's name of 80 characters. */
+/** The fleet calls a machine `customer/machine`. These two limits keep that full name within 80 characters. */
 export const CUSTOMER_NAME_MAX = 55;
 export const MACHINE_NAME_MAX = 24;
 
 export const CUSTOMER_MACHINES_MAX = 100;
-/** How often one machine can be supplied again. Each feed leaves a subscription in the maker's home. */
+/**
+ * The most feeds that one machine can have over time.
+ * A machine gets a new feed whenever it is supplied again, and each feed adds a subscription to the maker's home.
+ */
 export const MACHINE_FEEDS_MAX = 50;
-/** The machines about which a maker's letter tells. A customer with several gateways can offer more than its limit. */
+/**
+ * The most decisions on machines in the maker's message to a customer.
+ * It exceeds the limit of machines, because a customer with several gateways can offer more than that limit.
+ */
 export const DECISIONS_MAX = 4 * CUSTOMER_MACHINES_MAX;
-/** The second uses of an invitation that its maker records. */
+/** An invitation works for only one account. This is the most further accounts whose attempts to use it the maker records. */
 export const SECOND_USES_MAX = 10;
 
 /** Why a customer's machine does not join. `unusable` covers a listing that is missing, has ended, or has another owner. */

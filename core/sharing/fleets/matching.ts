@@ -1,11 +1,15 @@
-/** Suggests the series of a customer's further machine. A suggestion makes nothing leave (docs/spec/invited-fleets.md). */
+/**
+ * To add a machine to a maker's fleet, a customer chooses a series (one sensor's readings) for each column that the maker asks for.
+ * This file suggests these series, from the customer's choices for earlier machines and from similar names.
+ * A suggestion alone never causes data to be sent (docs/spec/invited-fleets.md).
+ */
 import type { TemplateColumn } from '../listings/template.ts';
 import { type SeriesAnswers, type seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
 import { nameKey } from './invitation.ts';
 
 type Series = Parameters<typeof seriesFit>[1];
 
-/** A null series declines the column. */
+/** The series that fills one column. A null `series` means that the customer does not supply the column. */
 export interface Match extends SeriesAnswers {
   readonly title: string;
   readonly series: string | null;
@@ -22,8 +26,9 @@ export interface Suggestion extends Match {
 }
 
 /**
- * Suggests series from `all`, which are those of the machine's source. A column without a suggestion is left out.
- * `earlier` are the customer's machines, newest first. The origin `earlier` follows its own choice, and never the maker's titles.
+ * Suggests a series for each column, and omits the columns for which it finds none.
+ * `all` holds the series of the machine's source, and `earlier` holds the customer's machines, newest first.
+ * A suggestion with the origin `earlier` follows only the customer's own earlier choice, and never the maker's column titles.
  */
 export function suggestMatching(
   columns: readonly TemplateColumn[],
@@ -36,7 +41,8 @@ export function suggestMatching(
   const unusedBy = (matches: readonly Match[]) => all.filter(({ name }) => !matches.some(({ series }) => series === name));
   const taken = others.flatMap((each) => each.columns);
 
-  // The model has decided on the most columns, so that one answer to a new column serves the other machines.
+  // Copy from the machine with the most decided columns.
+  // When the maker adds a column, the choice for one machine then carries over to the others.
   const [model] = earlier.toSorted(
     (left, right) => right.columns.length - left.columns.length || Number(isSame(right)) - Number(isSame(left)),
   );
@@ -65,7 +71,7 @@ function carriedOver(columns: readonly TemplateColumn[], model: MatchedMachine, 
     if (match.series === null) return [{ title: match.title, series: null, origin: 'earlier' }];
     const series = alike[place];
     if (series === undefined) return [];
-    // The earlier machine's unit must not contradict what the source says of this one.
+    // Copy the earlier machine's unit only if the source states none for this series, so that the two cannot conflict.
     return [{ ...match, series: series.name, unit: series.unit ? undefined : match.unit, origin: 'earlier' }];
   });
   return carried.some(({ series }) => series !== null) ? carried : [];

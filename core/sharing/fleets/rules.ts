@@ -1,4 +1,8 @@
-/** The rules I1 to I7 of an invited fleet: who is the customer, which machines join, and what a maker can change later. */
+/**
+ * A machine maker invites customers to send their machines' readings to its fleet, and both sides then exchange messages, called letters.
+ * These pure functions decide which account counts as the invited customer, which of its machines may join, and what the maker can change
+ * later. They are the rules I1 to I7 in docs/spec/invited-fleets.md.
+ */
 import canonicalize from 'canonicalize';
 import type { Hex } from '../../base/bytes.ts';
 import type { Listing } from '../listings/listing.ts';
@@ -10,8 +14,9 @@ import { MACHINE_FEEDS_MAX, type RefusalCause, SECOND_USES_MAX } from './limits.
 export type Binding = Pick<MakerLetter, 'bound' | 'secondUses'>;
 
 /**
- * I1: the first pseudonym binds the invitation for good. `writers` are the pseudonyms for which the new letters speak.
- * Only the storage nodes know which of two came first, so two unbound pseudonyms bind nothing, now or later.
+ * Binds an invitation permanently to the first account (pseudonym) that uses it, and records all others as second uses (rule I1).
+ * `writers` are the accounts on whose behalf the new letters were written.
+ * If two appear before either is bound, the invitation is never bound, because only the storage nodes know which came first.
  */
 export function bind({ bound, secondUses }: Binding, writers: readonly Hex[]): Binding {
   const all = [...new Set([...secondUses, ...writers])];
@@ -28,7 +33,7 @@ export function isShutOut({ bound, secondUses }: Binding, pseudonym: Hex): boole
   return bound === null ? secondUses.length > 0 : bound !== pseudonym;
 }
 
-/** A name under which a customer's machine has joined. */
+/** A name under which a customer's machine has joined the fleet. The same name can have several feeds, one after the other. */
 export interface Place {
   readonly name: string;
   /** The listings of its feeds, oldest first. */
@@ -39,18 +44,21 @@ export interface Place {
   readonly isHeld: boolean;
 }
 
-/** I2 to I4: returns why a new feed gets no place among the customer's `places`, or null. */
+/** Returns why a machine's new feed cannot join, given the customer's existing `slots`, or null if it can (rules I2 to I4). */
 export function placeRefusal({ name, share }: OfferedMachine, places: readonly Place[], machinesMax: number): RefusalCause | null {
   const place = places.find((each) => nameKey(each.name) === nameKey(name));
   if (place?.isRemoved) return 'removed';
-  // An ended machine counts too. Otherwise new names could fill the whole fleet.
+  // Machines that have ended count towards the limit too. Otherwise one customer could fill the whole fleet with ever new names.
   if (place === undefined) return places.filter(({ isRemoved }) => !isRemoved).length >= machinesMax ? 'limit' : null;
   if (place.listings.at(-1) === share.listingId) return null;
   if (place.isHeld || place.listings.includes(share.listingId)) return 'name-taken';
   return place.listings.length >= MACHINE_FEEDS_MAX ? 'limit' : null;
 }
 
-/** I5: returns why a signed listing is not what the invitation asks for, or null. `author` has written the letter that names it. */
+/**
+ * Returns why a machine's signed listing is not what the invitation asks for, or null if it is (rule I5).
+ * `author` wrote the letter that names the listing.
+ */
 export function listingRefusal(
   { listing, owner }: { readonly listing: Listing; readonly owner: Hex },
   author: Hex,
@@ -63,14 +71,19 @@ export function listingRefusal(
   return shapeMisfitOf(asked.template, listing) === null ? null : 'misfit';
 }
 
-/** I6: whether `next` is `known` with further optional columns. */
+/**
+ * Whether the template `next` equals `known` apart from added optional columns, which is the only change that a maker may make (rule I6).
+ */
 export function extendsTemplate(known: Template, next: Template): boolean {
   const added = next.columns.slice(known.columns.length);
   const rest = { ...next, columns: next.columns.slice(0, known.columns.length) };
   return added.every(({ optional }) => optional) && canonicalize(rest) === canonicalize(known);
 }
 
-/** I6 and I7: returns what a customer keeps of a newer letter. It takes no other template, and no letter undoes a withdrawal. */
+/**
+ * Returns the state that a customer stores after a newer letter from the maker.
+ * The new template is ignored unless it only adds optional columns, and a withdrawn invitation stays withdrawn (rules I6 and I7).
+ */
 export function adoptLetter(known: MakerLetter, next: MakerLetter): MakerLetter {
   const template = extendsTemplate(known.template, next.template) ? next.template : known.template;
   return { ...next, template, isWithdrawn: known.isWithdrawn || next.isWithdrawn };

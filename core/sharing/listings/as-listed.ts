@@ -1,4 +1,8 @@
-/** Compares what an offer or a preview says about a table with what its listing shows (docs/spec/subscriptions.md). */
+/**
+ * A listing advertises a dataset or a feed with its price, its columns, and the conditions that the data meets.
+ * When the owner answers an order with an offer, these functions check that the offer and its preview describe the table that was
+ * advertised (docs/spec/subscriptions.md).
+ */
 
 import { z } from 'zod';
 import { tryParseJson } from '../../base/json.ts';
@@ -9,16 +13,22 @@ import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import type { Listing } from './listing.ts';
 
 const provedShape = z.array(z.object({ position: z.int().min(0), title: z.string(), unit: z.string() }));
-/** For each slot of the conditions, the column that an offer names. No purchase begins unless the offer's proof has these columns. */
+/**
+ * The columns on which an offer says that it has proved the conditions, one for each requested column (slot).
+ * A purchase begins only if the offer's proof really covers these columns.
+ */
 export type Proved = Readonly<z.infer<typeof provedShape>>;
 export type Promised = Pick<Listing, 'conditions' | 'columns' | 'moreColumns' | 'sealedData'>;
 
-/** Returns no columns if the description is malformed. */
+/** Reads the proved columns from an offer's JSON description. Returns an empty list if the description is malformed. */
 export function provedIn(words: string): Proved {
   return provedShape.safeParse(Object(tryParseJson(words)).columns).data ?? [];
 }
 
-/** Whether the conditions were proved on the columns that they name in the listing. The request's hash has no titles. */
+/**
+ * Whether the conditions were proved on the columns that they name in the listing.
+ * The proof alone does not show this, because the request's hash does not cover column titles.
+ */
 export function isProvedAsListed(proved: Proved, { conditions, columns, moreColumns }: Promised): boolean {
   const positions = columnsAsked(conditions, columns);
   return conditions.slots.every((slot, index) => {
@@ -34,7 +44,10 @@ export function isProvedAsListed(proved: Proved, { conditions, columns, moreColu
   });
 }
 
-/** Whether a preview has the listing's rows, period and columns. The judges hold the table to the preview, and so to the listing. */
+/**
+ * Whether a preview has the listing's rows, time range and columns.
+ * In a dispute, the judges compare the table with the preview, so a matching preview also binds the owner to the listing.
+ */
 export function isPreviewAsListed(
   { rows, width, time, columns }: Pick<Preview, 'rows' | 'width' | 'time' | 'columns'>,
   listing: Pick<Listing, 'rows' | 'period' | 'columns' | 'moreColumns'>,

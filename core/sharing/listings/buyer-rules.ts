@@ -1,7 +1,9 @@
 /**
- * The rules B1 to B16, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
- * B9 is the outbox's guard, B10 is feed-books.ts, and B14 is the check in delivery.ts.
- * The functions take the rules as a parameter, so that a test can show what happens without one of them.
+ * A feed sells a machine's readings period by period, for example each hour.
+ * A subscriber's program keeps a request open on the chain, and buys the owner's offers without asking the user.
+ * These pure functions decide which offers it may buy, and when it must publish or close a request. Times are in Unix seconds.
+ * docs/spec/subscriptions.md numbers the rules B1 to B16. Three are implemented elsewhere: B9 in the outbox's guard, B10 in feed-books.ts,
+ * and B14 in delivery.ts. The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -44,7 +46,7 @@ export interface Subscribed extends DeadlinePromise {
   readonly isStopped: boolean;
 }
 
-/** All that the rules look at. */
+/** Everything that the rules read: the stored subscription, its requests and payments on the chain (`books`), and the time. */
 export interface Standing {
   readonly subscribed: Subscribed;
   readonly books: FeedBooks;
@@ -60,12 +62,15 @@ export interface Standing {
 /** An offer at the moment of its purchase. */
 export interface Purchase {
   readonly offer: FeedOffer;
-  /** The hash that the transaction carries. */
+  /** The hash of the offer's description, as the purchase transaction states it. */
   readonly described: Hex;
   readonly judgesKnow: boolean;
 }
 
-/** Returns the limits with the highest revision. The chain wins a tie, so that all computers agree. */
+/**
+ * Returns the subscription's current budget and last period, which are those with the highest revision.
+ * In a tie, the chain wins over the home, so that all of the buyer's computers agree.
+ */
 export function limitsOf({ subscribed, books }: Pick<Standing, 'subscribed' | 'books'>): Limits {
   return latestLimits(books.requestsOf(subscribed.subscriptionId), subscribed.limits);
 }
@@ -78,23 +83,35 @@ export function requestOfNewestVersion(requests: readonly FeedRequest[]): FeedRe
   return requests.toSorted((left, right) => right.version - left.version)[0];
 }
 
-/** B15: returns a request by which the buyer has accepted a later version than this home knows. */
+/**
+ * Returns a request by which the buyer has accepted a later version of the listing than this home knows, for example on another computer
+ * (rule B15).
+ */
 export function acceptedElsewhere({ subscribed, books }: Standing): FeedRequest | undefined {
   return requestOfNewestVersion(books.requestsOf(subscribed.subscriptionId).filter(({ version }) => version > subscribed.version));
 }
 
-/** Returns what free periods have cost. It counts against no budget, unless the listed price is just as low. */
+/**
+ * Returns the spending that does not count against the budget: the market's minimum price, which even a free period costs.
+ * It does count if the feed is listed at that very price.
+ */
 export function uncountedWei({ subscribed, books }: Standing): bigint {
   return subscribed.isFree || subscribed.price > FREE_WEI ? books.freeWei(subscribed.subscriptionId) : 0n;
 }
 
-/** B13: whether the chain says that a subscription has stopped. A later subscription of the same feed stops it too. */
+/**
+ * Whether the chain shows that the subscription has stopped: its newest request is closed, or a later subscription of the same feed exists
+ * (rule B13).
+ */
 export function isStoppedOnChain({ subscribed, books }: Standing): boolean {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
   return newest !== undefined && (newest.isClosed || newest !== [...books.requests.values()].at(-1));
 }
 
-/** B7, B12: the purchases that hold up the next one. A paid purchase never does, whatever its check here said. */
+/**
+ * Returns the purchases that block the next one, because they have neither passed their check nor been acknowledged (rules B7 and B12).
+ * A paid purchase never blocks, even if its check in this home failed.
+ */
 export function doubtsOf({ subscribed, books, cleared }: Standing): FeedOffer[] {
   return books.unpaidOf(subscribed.subscriptionId).filter(({ offerId, state }) => state !== 'open' && !cleared.has(offerId));
 }
@@ -108,7 +125,7 @@ export function periodsLeft(standing: Standing): number {
   return Math.max(0, Number((budget - standing.books.chargedWei(subscriptionId) + uncountedWei(standing)) / price));
 }
 
-/** A rule returns its refusal, or null. */
+/** The rules by their numbers. Each returns why the purchase is refused, or null to allow it. */
 export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, standing: Standing) => Sentence | null>>;
 
 const unless = (holds: boolean, refusal: Sentence) => (holds ? null : refusal);
@@ -162,7 +179,10 @@ export function refusal(purchase: Purchase, standing: Standing, rules: PurchaseR
   return null;
 }
 
-/** The same, for an offer whose purchase has not begun. The judges are asked later. */
+/**
+ * Returns why an offer must not be bought, or null, before its purchase has begun.
+ * It assumes that the judges are available, which is checked later.
+ */
 export function refusalOf(offer: FeedOffer, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
   return refusal({ offer, described: offer.described, judgesKnow: true }, standing, rules);
 }
@@ -223,7 +243,10 @@ export function nextDeadline(standing: Standing, { life, late }: RequestTimes = 
   return Math.min(nowSeconds + life, Math.max(nowSeconds, endSeconds(standing)) + late);
 }
 
-/** Whether no request is open or will follow. A buyer who was away at the end asks once more for the missing periods. */
+/**
+ * Whether the subscription is over, because no request is open and none will follow.
+ * If the buyer was offline at the end, it first publishes one more request for the missing periods.
+ */
 export function isOver(standing: Standing, { late }: RequestTimes = requestTimes): boolean {
   const { subscribed, books, nowSeconds } = standing;
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
@@ -233,7 +256,7 @@ export function isOver(standing: Standing, { late }: RequestTimes = requestTimes
   return newest.publishedAt >= end || books.paidFor(limits.last) !== undefined;
 }
 
-/** Whether a clock that was ahead has made a request so long that the owner refuses it (O7). */
+/** Whether the request lasts so long that the owner refuses it (rule O7). This happens if the buyer's clock was ahead. */
 export function isRefused({ deadline, publishedAt }: FeedRequest, { longest }: RequestTimes = requestTimes): boolean {
   return deadline > publishedAt + longest;
 }
@@ -249,7 +272,8 @@ export function requestStep(standing: Standing, times: RequestTimes = requestTim
   if (subscribed.isStopped || isStoppedOnChain(standing)) {
     const request = requests.findLast(({ isClosed, deadline }) => !isClosed && nowSeconds <= deadline);
     if (request !== undefined) return { kind: 'close', request };
-    // A request that has lapsed cannot be closed. Without a closed one, a backup would not know of the stop.
+    // An expired request cannot be closed, so publish a new one just to close it.
+    // Without a closed request on the chain, a home restored from a backup would not know that the subscription has stopped.
     return publishIf(newest !== undefined && !isStoppedOnChain(standing) && !isOver(standing, times));
   }
   if (acceptedElsewhere(standing) !== undefined) return null;
@@ -257,7 +281,7 @@ export function requestStep(standing: Standing, times: RequestTimes = requestTim
   if (newest.limits?.revision !== limitsOf(standing).revision) return { kind: 'publish' };
   if (isOver(standing, times) || periodsLeft(standing) === 0) return null;
   const isLast = newest.deadline >= endSeconds(standing) + times.late;
-  // The clock has been set right since.
+  // Replace a request that a fast clock made too long, once that clock has been corrected.
   const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;
   return publishIf(newest.market !== market || isTooLong || nowSeconds > newest.deadline - (isLast ? 0 : times.ahead));
 }
@@ -273,7 +297,8 @@ export function refusalOfOrdered(
   const claim = claimIn(offer.words);
   const listed = listing.preview;
   const { terms, extent } = statedIn(offer.words);
-  // A sealed offer states no extent. Its owner signs the listing inside the seal.
+  // An offer of sealed (end-to-end encrypted) data does not state its rows and time range.
+  // Instead, the encrypted data carries the owner's signature on the listing.
   const isAsListed = listing.sealedData || (extent !== null && isSameExtent(extent, listing));
   const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
   return (
@@ -286,7 +311,10 @@ export function refusalOfOrdered(
   );
 }
 
-/** Whether a paid order answers a repeated one. It does while the data is in the home, or has yet to be fetched and still can be. */
+/**
+ * Whether an earlier paid order can serve a repeated order of the same dataset.
+ * It can if the data is still in the home, or was never fetched and is still available.
+ */
 export function offersAgain(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
   return paid.hasData || (!paid.wasReceived && paid.isServed);
 }

@@ -1,6 +1,8 @@
 /**
- * Says when a feed's machine should run (docs/spec/feeds.md#working-hours). All times are Unix milliseconds.
- * Invariant: the hours of a version apply only from that version's time. Stored versions never change, so neither does the past.
+ * A feed sends a machine's readings period by period, and its listing can state the machine's working hours. This file computes when the
+ * machine should run, and so which periods are expected to have data (docs/spec/feeds.md#working-hours). All times are Unix milliseconds.
+ * Invariant: the hours in a later version of the listing apply only from that version's time.
+ * Stored versions never change, so the results for the past do not change either.
  */
 import type { Zone } from '../../dataset/import/time/zones.ts';
 import { DAY_MS } from '../../dataset/table/intervals.ts';
@@ -9,32 +11,37 @@ import type { FeedPromise } from './coverage.ts';
 import type { Listing } from './listing.ts';
 import { type Cadence, DAY_SECONDS, type PeriodRange, periodRange, zoneNamed } from './periods.ts';
 
-/** Each entry lasts until the next one. Without hours, and before the first entry, the machine should always run. */
+/**
+ * The history of a feed's working hours. Each entry applies until the next one.
+ * If `hours` is null, and before the first entry, the machine is expected to run all the time.
+ */
 export type Calendar = readonly { readonly fromMs: number; readonly hours: WorkingHours | null }[];
 
 type Completeness = Pick<FeedPromise, 'coverage' | 'maxGapSeconds'>;
 
-/** What says which periods a feed should deliver. */
+/** The settings that determine which periods a feed should deliver. */
 export interface Timetable {
   readonly calendar: Calendar;
   readonly cadence: Pick<Cadence, 'periodSeconds' | 'zone'>;
   readonly promise: Completeness;
 }
 
-/** No rule looks further back, which bounds its work. */
+/** How far into the past the calendar is searched. The limit bounds the work. */
 export const LOOK_BACK_MS = 400 * DAY_MS;
 
 export function fixedCalendar(hours: WorkingHours | null | undefined): Calendar {
   return hours ? [{ fromMs: -Infinity, hours }] : [];
 }
 
-/** `versions` are sorted, oldest first. The calendar is empty if none has hours. */
+/**
+ * Builds the calendar from a listing's versions, which must be sorted oldest first. The calendar is empty if no version has working hours.
+ */
 export function calendarOf(versions: readonly Pick<Listing, 'version' | 'sinceSeconds' | 'feed'>[], nowMs: number): Calendar {
   let calendar: Calendar = [];
   let earliestMs = 0;
   for (const { version, sinceSeconds, feed } of versions) {
     const sinceMs = Math.max(earliestMs, 1000 * sinceSeconds);
-    // A version from a clock that was ahead must not hold back all later ones.
+    // A version that is dated in the future comes from a fast clock, and must not delay the versions after it.
     if (sinceMs <= nowMs) earliestMs = sinceMs;
     const hours = feed?.hours ?? null;
     calendar = calendar.filter(({ fromMs }) => fromMs < sinceMs);
@@ -83,7 +90,10 @@ export function canComplete({ calendar, cadence, promise }: Timetable, period: n
   return 100 * workingMs >= (promise.coverage ?? 0) * lengthOf(range) && gapMs < 1000 * (promise.maxGapSeconds ?? Infinity);
 }
 
-/** Whether people should hear of it if this period is not sold. The edge of a shift is excused, unless the shift has nothing else. */
+/**
+ * Whether users should be notified if this period is not sold.
+ * A period that a shift covers too little of is not expected, unless neither neighbouring period can be complete either.
+ */
 export function isExpected(timetable: Timetable, period: number): boolean {
   if (canComplete(timetable, period)) return true;
   if (isOff(timetable.calendar, periodRange(timetable.cadence, period))) return false;
@@ -106,7 +116,7 @@ function* shiftsWithin(hours: WorkingHours, range: PeriodRange): Generator<Perio
     }
 }
 
-/** Each series and each period asks for the same few days. */
+/** Caches the shifts of each day, because the same few days are needed for every series and period. */
 const knownDays = new WeakMap<WorkingHours, Map<number, readonly PeriodRange[]>>();
 
 /** Returns the shifts that begin on a day of the zone, in the order of their starts. */

@@ -1,4 +1,7 @@
-/** Says in words how a column is converted. Windows may import this file. */
+/**
+ * A feed can convert a sensor's readings to the unit that a column asks for, such as °F to °C.
+ * This file writes the sentences that explain such a conversion to the user. The app's user interface may import this file.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
@@ -6,7 +9,7 @@ import { conversionChanges, type SeriesConversion } from '../../dataset/readings
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { TemplateColumn } from './template.ts';
 
-/** Shows a conversion with one reading, such as the series' last one. */
+/** Describes a conversion with `reading` as an example. Uses 100 if `reading` is not a number. */
 export function conversionExample(
   { title, unit }: Pick<TemplateColumn, 'title' | 'unit'>,
   conversion: SeriesConversion,

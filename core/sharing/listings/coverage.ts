@@ -1,4 +1,8 @@
-/** Measures how complete a period's table is, and tells which of that its listing promises (docs/spec/feeds.md). Both sides use it. */
+/**
+ * A feed delivers a machine's readings as one table for each period, such as an hour.
+ * This file measures how complete such a table is: the percentage of expected values that each column has (its coverage), and its gaps.
+ * It also reports which of these figures the feed's listing promises. Both owner and buyer use it (docs/spec/feeds.md).
+ */
 import { steadyInterval } from '../../dataset/readings/steady-interval.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import { EMPTY, type Table } from '../../dataset/table/table.ts';
@@ -18,7 +22,7 @@ type ProofState = 'proved' | 'on-delivery' | 'none';
 export interface ColumnCoverage {
   readonly title: string;
   readonly values: number;
-  /** Null without a steady rate, like `gaps`. */
+  /** The number of values in a complete period. Null if the sensor has no steady sampling rate, and `gaps` is then null too. */
   readonly expected: number | null;
   /** In percent, rounded down to one decimal place. */
   readonly coverage: number | null;
@@ -30,25 +34,31 @@ export interface ColumnCoverage {
   readonly gapProof: ProofState;
 }
 
-/** A longer time without a value, in usual intervals, counts as a gap. */
+/** A time without a value counts as a gap if it is longer than this many sampling intervals. */
 export const GAP_INTERVALS = 1.5;
 
 export function expectedValues(lengthMs: number, intervalMs: number): number {
   return Math.max(1, Math.floor(lengthMs / intervalMs));
 }
 
-/** Returns the count that a coverage in percent promises. Whole numbers keep a rounding error from adding a value. */
+/**
+ * Returns how many values a period needs to reach `coverage` percent.
+ * It computes with integers, so that a rounding error cannot demand one value too many.
+ */
 export function neededValues(coverage: number, lengthMs: number, intervalMs: number): number {
   return Math.ceil((Math.round(1e4 * coverage) * expectedValues(lengthMs, intervalMs)) / 1e6);
 }
 
-/** The rows follow the fastest series. */
+/** Returns the expected interval between rows, which is that of the fastest sensor, or null if no interval is known. */
 export function rowInterval(intervalsMs: readonly (number | null)[]): number | null {
   const known = intervalsMs.filter((interval) => interval !== null);
   return known.length === 0 ? null : Math.min(...known);
 }
 
-/** Returns one entry for each column. The first is the time, and so describes the rows. The table must match its delivery. */
+/**
+ * Measures each column of a period's table. The first entry is for the time column, and so describes the rows as a whole.
+ * The table must have the period and the columns that its offer claims.
+ */
 export async function coverageOfPeriod(table: Table, promised: PeriodPromise, period: number): Promise<ColumnCoverage[]> {
   const { cadence, conditions, sampling, everyReading } = promised;
   const { fromMs, toMs } = periodRange(cadence, period);
@@ -59,7 +69,7 @@ export async function coverageOfPeriod(table: Table, promised: PeriodPromise, pe
     const { count, longestMs, startMs } = gapsOf(times, toMs - fromMs, GAP_INTERVALS * (intervalMs ?? Infinity));
     const expected = intervalMs === null ? null : expectedValues(toMs - fromMs, intervalMs);
     const percent = expected === null ? null : Math.min(100, Math.floor((1000 * times.length) / expected) / 10);
-    // Every table has a row, so one row is no promise.
+    // Every table has a row, so "at least one row" does not count as a promise.
     const isCountPromised = Number(boundIn(slot, 'values', 'atLeast') ?? 0) > (position === 0 ? 1 : 0);
     return {
       title: table.columns[position]?.title ?? '',
@@ -78,7 +88,7 @@ export async function coverageOfPeriod(table: Table, promised: PeriodPromise, pe
   const intervals: (number | null)[] = [];
   for (let position = 1; position < table.columns.length; position++) {
     const times = await valueTimes(table, position, rows);
-    // A later version can give an absent column its series.
+    // Skip a column that is listed as absent only if it is really empty, because a later version of the listing can give it a sensor.
     if (times.length === 0 && promised.absent?.includes(table.columns[position]?.title ?? '')) {
       series.push({ ...describe(position, times, null), coverage: null });
       continue;
@@ -100,7 +110,7 @@ export function summaryOf(columns: readonly ColumnCoverage[]): { coverage: numbe
 export interface FeedPromise {
   readonly between: { title: string; low: string; high: string }[];
   readonly minRows: number;
-  /** In percent. To a buyer this is the owner's word, because only the counts in the conditions bind. */
+  /** In percent. For a buyer this figure is only informative, because only the counts in the conditions are enforced. */
   readonly coverage: number | null;
   readonly maxGapSeconds: number | null;
 }

@@ -1,7 +1,11 @@
-/** A feed can promise to record each period within some time after its end (docs/spec/deadlines.md). Only the times of blocks count. */
+/**
+ * A feed sells a machine's readings period by period.
+ * Its owner can promise to record each period on the chain within a fixed time after the period ends.
+ * This file computes and checks that deadline. Only block timestamps count, and not the clocks of the parties (docs/spec/deadlines.md).
+ */
 import { type Cadence, DAY_SECONDS, periodRange } from './periods.ts';
 
-/** The least time that a closed period has for its upload and its record. */
+/** The minimum time that an owner has to upload a finished period and record it on the chain. */
 export const RECORDING_SECONDS = 600;
 export const RECORD_WITHIN_SECONDS_MAX = 7 * DAY_SECONDS;
 
@@ -10,12 +14,15 @@ export interface DeadlinePromise {
   readonly recordWithinSeconds?: number | undefined;
 }
 
-/** Returns Infinity for a feed without a deadline. */
+/** Returns when a period must be recorded, in Unix milliseconds, or Infinity if the feed has no deadline. */
 export function deadlineMs({ cadence, recordWithinSeconds = Infinity }: DeadlinePromise, period: number): number {
   return periodRange(cadence, period).toMs + 1000 * recordWithinSeconds;
 }
 
-/** O11, B16: whether a record in a block of this time keeps the promise. Null stands for no record. */
+/**
+ * Whether a period that was recorded at `blockSeconds` has met its deadline (rules O11 and B16).
+ * Null means that the period is not recorded.
+ */
 export function isInTime(promise: DeadlinePromise, period: number, blockSeconds: number | null): boolean {
   return 1000 * (blockSeconds ?? Infinity) <= deadlineMs(promise, period);
 }

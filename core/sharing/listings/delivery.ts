@@ -1,6 +1,7 @@
 /**
- * An offer for a feed's period says which period and which columns its table has (docs/spec/deliveries.md).
- * The description's hash is on the chain, so the buyer and the judge hold the owner to the same claim. Neither needs the listing for it.
+ * A feed sells a machine's readings period by period. Each offer for a period carries a claim in its description, which says what time
+ * range and columns the table has. This file creates that claim, and checks a table against it (docs/spec/deliveries.md). The description's
+ * hash is on the chain, so the buyer and the judge of a dispute check the same claim, and neither needs the feed's listing.
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -14,9 +15,11 @@ import { hexOfLength } from '../enrolment.ts';
 import type { PeriodRange } from './periods.ts';
 
 export const DELIVERY_VERSION = 1;
-/** A judge compares a sale with a `delivery` of version 1. */
+/** The name of the rule by which a judge checks a sale against a `delivery` claim of version 1. */
 export const DELIVERY_RULE = 'delivery:1';
-/** Why a sale fails step 4 of the judge's check. Stored purchases hold this text. */
+/**
+ * The reason that is given if the table does not match the claim (step 4 of the judge's check). Stored purchases contain this exact text.
+ */
 export const FALSE_DELIVERY = 'the table differs from the period or the columns of the offer';
 /** The room for `units`, as JSON. The rest of an offer's description needs the remaining bytes. */
 const UNITS_BYTES_MAX = 2000;
@@ -29,7 +32,10 @@ export const deliverySchema = z.object({
   from: z.int(),
   to: z.int(),
   columns: hexOfLength(32),
-  /** The unit of each listed column. The table lacks the unit of a silent series, and the hash cannot be checked without it. */
+  /**
+   * The unit of each listed column.
+   * The hash in `columns` cannot be checked without them, because the table stores no unit for a column without readings.
+   */
   units: z.array(z.string().max(100)).max(COLUMNS_MAX),
 });
 /** The field `delivery` of an offer's description. */
@@ -49,7 +55,10 @@ export function fitsInOffers(columns: readonly ListedColumn[]): boolean {
   return utf8(JSON.stringify(seriesIn(columns).map(({ unit }) => unit))).length <= UNITS_BYTES_MAX;
 }
 
-/** Returns the columns that a feed's offers claim in public. Sealed data has its titles and units only inside the seal. */
+/**
+ * Returns the columns that a feed's offers claim in public.
+ * A sealed (end-to-end encrypted) feed claims none, because its titles and units are secret too.
+ */
 export function claimedColumns(listing: {
   readonly columns: readonly ListedColumn[];
   readonly sealedData?: true;
@@ -57,12 +66,12 @@ export function claimedColumns(listing: {
   return listing.sealedData ? [] : listing.columns;
 }
 
-/** Whether a claim names the first of these columns. A period from before a column was added lacks that column. */
+/** Whether the claimed columns are a prefix of `columns`. This is the case for a period from before further columns were added. */
 export function claimsFirstColumns(delivery: Delivery, columns: readonly ListedColumn[]): boolean {
   return delivery.units.length > 0 && delivery.columns === columnsHash(seriesIn(columns).slice(0, delivery.units.length));
 }
 
-/** Returns the claim for a period. `columns` are those of the subscriber's version that the period has. */
+/** Builds the claim for a period. `columns` are the columns of the subscribed listing version that this period has. */
 export function deliveryOf(listing: Hex, period: number, { fromMs, toMs }: PeriodRange, columns: readonly ListedColumn[]): Delivery {
   const units = seriesIn(columns).map(({ unit }) => unit);
   return { version: DELIVERY_VERSION, listing, period, from: fromMs, to: toMs, columns: columnsHash(columns), units };
@@ -91,7 +100,9 @@ export async function matchesDelivery(table: Table, delivery: Delivery): Promise
   return true;
 }
 
-/** A series without readings is a text column of empty cells, because the format has no empty number column. */
+/**
+ * Whether a column has no readings. Such a column is stored as a text column of empty cells, because the format has no empty number column.
+ */
 export async function isSilent(table: Table, position: number): Promise<boolean> {
   if (table.columns[position]?.kind !== 'text') return false;
   for await (const block of table.texts(position)) if (block.some((text) => text !== '')) return false;

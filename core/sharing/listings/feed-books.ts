@@ -1,6 +1,8 @@
 /**
- * What the chain says about one buyer's subscriptions of one feed (docs/spec/subscriptions.md). The buyer's rules read nothing else about
- * money, so a restored backup and a second computer decide alike (B10). Noting an offer costs the same after any number of deliveries.
+ * A feed sells a machine's readings period by period. `FeedBooks` does one buyer's bookkeeping for one feed: the requests, offers and
+ * payments of all its subscriptions, as the chain shows them (docs/spec/subscriptions.md). The rules for automatic purchases take all
+ * spending from here, so a restored backup and a second computer make the same decisions (rule B10). The cost of adding an offer does not
+ * grow with the number of deliveries.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -11,7 +13,7 @@ import type { Delivery } from './delivery.ts';
 import { chainPrice } from './order.ts';
 import { PeriodSet } from './period-set.ts';
 
-/** What the market takes for a free period. */
+/** The market's minimum price, which even a free period costs on the chain. */
 export const FREE_WEI = chainPrice(0n);
 
 /** What a buyer can change in a subscription. Each change raises `revision`. */
@@ -23,7 +25,7 @@ export interface Limits {
   readonly budget: bigint | null;
 }
 
-/** Times are in Unix seconds. */
+/** A request that a subscription has published on the chain. Times are in Unix seconds. */
 export interface FeedRequest {
   readonly requestId: Hex;
   readonly subscriptionId: Hex;
@@ -66,14 +68,14 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly kept?: 'free' | 'unpaid';
 }
 
-/** A period whose data has arrived, and whose sale a restore of the network has lost. */
+/** A period whose data the buyer has kept, although its sale vanished from the chain when the network was restored from a backup. */
 export interface KeptPeriod extends Pick<PaidPeriod, 'offerId' | 'subscriptionId' | 'period' | 'version'> {
   readonly owner: Hex;
   readonly listingId: Hex;
   readonly isFree: boolean;
 }
 
-/** The first and the last period that are wanted from the payments of a subscription. */
+/** A filter for payments. It returns the first and the last period to include from each subscription. */
 export type WantedRange = (subscriptionId: Hex) => readonly [first: number, last: number];
 const everything: WantedRange = () => [0, Infinity];
 
@@ -116,9 +118,12 @@ export class FeedBooks {
   readonly requests = new Map<Hex, FeedRequest>();
   /** The offers that are open or sold, and those that were bought and refunded. */
   readonly unpaid = new Map<string, FeedOffer>();
-  /** The paid periods that were noted as offers, in that order. */
+  /** The paid periods that {@link noteOffer} has added, in the order of the calls. */
   readonly unarchived: PaidPeriod[] = [];
-  /** The kept periods, also those that are paid again. No purchase rule reads them, so each can be bought once more. */
+  /**
+   * Every {@link KeptPeriod}, even if it was paid again later.
+   * The purchase rules ignore this map, so each of these periods can be bought once more.
+   */
   readonly kept = new Map<number, PaidPeriod>();
   readonly #archived: ArchivedRequest[] = [];
   readonly #byPeriod = new Map<number, PaidPeriod>();
@@ -131,20 +136,26 @@ export class FeedBooks {
     this.requests.set(request.requestId, request);
   }
 
-  /** Notes paid periods of the feed's owner without their offers. Call it once for a request, before any {@link noteOffer}. */
+  /**
+   * Adds a request's archived payments to the feed's owner, without loading their offers.
+   * Call it once for each request, before any {@link noteOffer}.
+   */
   noteArchived(request: FeedRequest, periods: readonly number[], offerOf: ArchivedRequest['offerOf']): void {
     this.#archived.push({ request, periods: PeriodSet.of(periods), offerOf });
     this.#charge(request, periods.length);
   }
 
-  /** The first one of a period counts. */
+  /** Adds a kept period. Does nothing if that period is already kept. */
   noteKept({ owner, listingId, isFree, ...delivery }: KeptPeriod): void {
     if (this.kept.has(delivery.period)) return;
     this.kept.set(delivery.period, { ...delivery, price: 0n, kept: isFree ? 'free' : 'unpaid' });
     this.#noteOrigin(owner, listingId, delivery.offerId);
   }
 
-  /** Lists the paid and the kept periods, each once, the archived ones first. Archived periods that are left out cost no time. */
+  /**
+   * Lists each paid or kept period once, the archived ones first.
+   * Archived periods that the filters exclude are skipped without being visited.
+   */
   payments(wanted = everything, except?: PeriodSet): PaidPeriod[] {
     const archived = this.#archived.flatMap((some) =>
       some.periods.list(wanted(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
@@ -190,14 +201,17 @@ export class FeedBooks {
     return this.unarchived.reduce((highest, { period }) => Math.max(highest, period), archived);
   }
 
-  /** Returns the last archived and the last other payment from the period `first` on. Either can be the newer one. */
+  /**
+   * Returns the last archived and the last unarchived payment from the period `first` on.
+   * Both are returned because either can be the newer one.
+   */
   lastPayments(first: number): PaidPeriod[] {
     const highest = Math.max(...this.#archived.map(({ periods }) => periods.last));
     const archived = highest >= first ? this.paidFor(highest) : undefined;
     return [archived, this.unarchived.findLast(({ period }) => period >= first)].filter((paid) => paid !== undefined);
   }
 
-  /** Notes an offer's present state. Noting it twice changes nothing. */
+  /** Records an offer's current state. Recording the same state twice changes nothing. */
   noteOffer(offer: FeedOffer): void {
     const { offerId, subscriptionId, state, price, delivery } = offer;
     if (state === 'paid' || state === 'unsold') this.unpaid.delete(offerId);
@@ -213,7 +227,10 @@ export class FeedBooks {
     this.#noteOrigin(offer.owner, delivery.listing, offerId);
   }
 
-  /** Returns the offers of the unarchived and the kept periods that come from this owner and feed. A user can buy others by hand. */
+  /**
+   * Returns the offer ids of the unarchived and kept periods that come from this owner and feed.
+   * The books can hold other offers too, because a user can buy them by hand.
+   */
   paidOffersOf(owner: Hex, listingId: Hex): ReadonlySet<string> {
     return this.#byOrigin.get(`${owner} ${listingId}`) ?? new Set();
   }
@@ -264,7 +281,7 @@ export class FeedBooks {
     return this.paidFor(period) !== undefined || [...this.unpaid.values()].some(isSold);
   }
 
-  /** The prices that are sold or paid. */
+  /** Returns what a subscription has paid, plus the prices that are locked in its unfinished purchases. */
   chargedWei(subscriptionId: Hex): bigint {
     const sold = this.unpaidOf(subscriptionId).filter(({ state }) => state === 'sold');
     return sold.reduce((sum, { price }) => sum + price, this.paidWei(subscriptionId));

@@ -1,4 +1,7 @@
-/** The file that invites a partner to a share (docs/spec/shares.md). It holds secrets, so it must not reach a log. */
+/**
+ * A share gives a dataset or a feed to one chosen partner. This file writes and parses the invitation that the owner sends to that partner
+ * (docs/spec/shares.md). An invitation holds secrets, so it must never be logged.
+ */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -7,13 +10,18 @@ import { type InvitationExtras, invitationExtrasSchema } from '../admission.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
-/** A program that knows no seals must refuse the invitation to a sealed share. */
+/**
+ * A sealed (end-to-end encrypted) share has its own format name, so that older programs, which cannot decrypt it, refuse the invitation.
+ */
 const formatOf = ({ sealed }: InvitedShare) => (sealed ? 'vouchsafe-share-2' : 'vouchsafe-share-1');
 export const INVITATION_LENGTH_MAX = 900_000;
 
 const moment = z.int().min(-8.64e15).max(8.64e15).nullable();
 
-/** Anybody can edit the file. So the signed listing decides about price and terms, and the owner's home about the bounds. */
+/**
+ * The share as the invitation describes it. Anybody can edit the file, so the binding price and terms are those of the signed listing, and
+ * the binding time range is the one in the owner's home.
+ */
 export const invitedShareSchema = z.object({
   shareId: hexOfLength(8),
   key: hexOfLength(32),
@@ -28,7 +36,7 @@ export const invitedShareSchema = z.object({
   fromMs: moment,
   untilMs: moment,
   sealed: z.literal(true).exactOptional(),
-  /** Added by the partner, whose pseudonym signs for its delegate. */
+  /** The partner adds this signature to let its delegate (an unattended gateway) use the invitation. */
   mandate: z.object({ delegate: hexOfLength(20), signature: hexOfLength(65) }).exactOptional(),
 });
 export type InvitedShare = z.infer<typeof invitedShareSchema>;
@@ -45,7 +53,7 @@ export function invitationText(share: InvitedShare, network: string, { invitee, 
   return `${JSON.stringify({ format: formatOf(share), invitee, from, admission, share, network }, null, 2)}\n`;
 }
 
-/** Returns null if the text is no invitation. Does not check the network file. */
+/** Parses an invitation to a share. Returns null for any other text. Does not check the embedded network file. */
 export function invitationIn(text: string): Invitation | null {
   if (text.length > INVITATION_LENGTH_MAX) return null;
   const invitation = invitationSchema.safeParse(tryParseJson(text.trim())).data;

@@ -1,7 +1,14 @@
-/** The versions that must disturb no buyer: a chart that a feed adds by itself, and a change of who is admitted. */
+/**
+ * A listing (a dataset or feed with a price) gets a new signed version with every change, and buyers order one particular version.
+ * This file recognises the minor changes that must not interrupt a buyer, such as the preview chart that a feed adds automatically, or a
+ * change of who may buy.
+ */
 import type { Listing } from './listing.ts';
 
-/** Whether `next` follows `before`, and adds only a feed's chart and its number of rows. Parsed listings have one order of fields. */
+/**
+ * Whether `next` directly follows `before`, and adds only a feed's chart and its number of rows.
+ * Comparing the JSON is safe, because parsed listings always have the same order of fields.
+ */
 export function onlyAddsChart(before: Listing, next: Listing): boolean {
   const { version, sinceSeconds, preview, rows } = next;
   if (before.feed === null || before.preview !== null || preview === null || version !== before.version + 1) return false;
@@ -12,7 +19,7 @@ const withoutAdmission = ({ needsApproval: _, endedShares: __, partners: ___, vo
 const admissionOf = ({ needsApproval, endedShares, partners, vouched }: Listing) =>
   JSON.stringify([needsApproval, endedShares?.length, partners, vouched]);
 
-/** O6: whether a request for `before` is still good after the later version `next`. */
+/** Whether a request for the version `before` stays valid after the version `next` is published (rule O6). */
 export function keepsVersion(before: Listing, next: Listing): boolean {
   const { version, sinceSeconds } = next;
   const isSame = JSON.stringify(withoutAdmission({ ...before, version, sinceSeconds })) === JSON.stringify(withoutAdmission(next));
@@ -20,7 +27,10 @@ export function keepsVersion(before: Listing, next: Listing): boolean {
   return (isSame && admitsOthers) || onlyAddsChart(before, next);
 }
 
-/** Whether `next` differs from `before` only in its chart, its admission and its working hours, which a subscriber need not accept. */
+/**
+ * Whether a feed's version `next` differs from `before` only in its chart, in who may buy, and in its working hours.
+ * A subscriber need not accept such changes.
+ */
 export function needsNoAcceptance(before: Listing, next: Listing): boolean {
   const { version, sinceSeconds, preview, rows } = next;
   const textOf = (listing: Listing) => JSON.stringify({ ...withoutAdmission(listing), feed: { ...listing.feed, hours: undefined } });

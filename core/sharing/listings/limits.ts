@@ -1,7 +1,7 @@
 /**
- * The field `limits` of a subscription's request holds the revision and the budget (docs/spec/subscriptions.md).
- * So a lower budget also binds a restored backup and a second computer. The budget is encrypted, because all members can read a request.
- * It needs no MAC: the buyer has signed the transaction.
+ * Writes and reads the field `limits`, in which a subscription's request stores the buyer's budget and a revision number on the chain
+ * (docs/spec/subscriptions.md). Because the budget is on the chain, lowering it also takes effect in a restored backup and on a second
+ * computer. The budget is encrypted, because all members can read a request. It needs no MAC, because the buyer has signed the transaction.
  */
 import { z } from 'zod';
 import { fromBigEndian, type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
@@ -16,13 +16,13 @@ const fieldSchema = z.object({ revision: z.int().min(1), salt: hexOfLength(16), 
 
 const masked = (budget: bigint, key: Uint8Array, salt: Hex) => budget ^ (fromBigEndian(derived(key, 'budget', salt)) & BUDGET_MAX);
 
-/** `key` is the private key of the buyer's pseudonym. */
+/** Builds the field, with the budget encrypted. `key` is the private key of the buyer's account. */
 export function limitsField(random: Random, key: Uint8Array, { revision, budget }: Limits): z.infer<typeof fieldSchema> {
   const salt = toHex(random.bytes(16));
   return { revision, salt, budget: budget === null ? null : toHex(toBigEndian(masked(budget, key, salt), 16)) };
 }
 
-/** Reads the limits in the JSON of a request that has an order. Returns null if it has none. */
+/** Reads and decrypts the limits in the JSON of a subscription's request. Returns null if the field is missing or malformed. */
 export function limitsIn(words: string, key: Uint8Array, last: number): Limits | null {
   const field = fieldSchema.safeParse(JSON.parse(words).limits).data;
   if (field === undefined) return null;

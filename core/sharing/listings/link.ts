@@ -1,4 +1,7 @@
-/** The link of a listing (docs/spec/listings.md). The link of an unlisted listing holds its secret, so it must not reach a log. */
+/**
+ * Writes and parses the `vouchsafe://listing/...` link to a listing, which is a dataset or feed with a price (docs/spec/listings.md).
+ * If the listing is hidden from the catalogue, its link also holds the secret that decrypts it, and must never be logged.
+ */
 import type { Hex } from '../../base/bytes.ts';
 
 export interface ListingName {

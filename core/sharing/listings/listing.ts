@@ -1,6 +1,8 @@
 /**
- * A listing is a dataset or a feed with a price (docs/spec/listings.md). Its owner signs each version, and the storage nodes keep them all.
- * Invariant: an id is a hash of the owner's address, so nobody else can sign a listing with that id.
+ * A listing is a dataset or a feed (a machine's readings, sold period by period) with a price. This file defines its format, and signs,
+ * encrypts and opens it (docs/spec/listings.md). The owner signs each version, and the storage nodes keep them all. An unlisted listing is
+ * encrypted, so that only those who have its link can read it.
+ * Invariant: a listing's id is a hash of the owner's address and a salt, so nobody else can sign a listing with that id.
  */
 
 import { hmac } from '@noble/hashes/hmac.js';
@@ -55,16 +57,27 @@ export const listingSchema = z
     /** In wei, for the dataset or for one period. 0 means free. A request names `chainPrice(price)`. */
     price: z.string().regex(/^(0|[1-9][0-9]{0,35})$/),
     admits: z.enum(['all', 'approved', 'link']),
-    /** An unlisted listing admits only approved buyers. Released buyers would reject a further value of `admits`. */
+    /**
+     * Set if an unlisted listing also requires the owner to approve each buyer.
+     * It is a separate field because older releases would reject a new value of `admits`.
+     */
     needsApproval: z.literal(true).exactOptional(),
-    /** Only the confirmed partners of its shares get offers (docs/spec/shares.md). */
+    /**
+     * Set if the listing is only for partners whom the owner has invited and confirmed.
+     * Each such invitation is a share (docs/spec/shares.md).
+     */
     partnersOnly: z.literal(true).exactOptional(),
     endedShares: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
-    /** The `partnerTag` of each running share's confirmed partner. It informs the partner, and admits nobody. */
+    /**
+     * The `partnerTag` of each running share's confirmed partner. A tag only shows the partner that it is confirmed, and grants no access.
+     */
     partners: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
-    /** The data of these shares is sealed (docs/spec/sealed-shares.md). All versions of a listing agree in this. */
+    /**
+     * Set if the data is sealed, so that only the owner and its partners can read it (docs/spec/sealed-shares.md).
+     * This never changes between versions.
+     */
     sealedData: z.literal(true).exactOptional(),
-    /** The tags of those partners of a sealed listing, also ended ones, who were confirmed only by name. */
+    /** The tags of a sealed listing's partners who were confirmed only by name, including those whose share has ended. */
     vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
     conditions: requirementWords(text),
@@ -76,12 +89,18 @@ export const listingSchema = z
     absent: z.array(text(300)).exactOptional(),
     /** The columns that a feed converts from the unit of their series. */
     converted: z.array(z.object({ title: text(300), ...conversionSchema.shape })).exactOptional(),
-    /** The first and last period of the latest pauses whose periods never leave. Those of earlier versions still count. */
+    /**
+     * The latest pauses whose periods are never sent, each as its first and last period.
+     * Pauses that only earlier versions list still apply.
+     */
     skipped: z
       .array(z.tuple([periodNumber, periodNumber]))
       .max(SKIPPED_MAX)
       .exactOptional(),
-    /** The offers of a dataset carry this claim. A feed shows a past period, and its offers carry no preview. */
+    /**
+     * Identifies the preview that buyers see before paying. A dataset's offers name the same preview.
+     * A feed's preview shows a past period, and its offers carry no preview.
+     */
     preview: z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) }).nullable(),
     datasetId: hexOfLength(32).nullable(),
     outliers: outliersField,
@@ -92,9 +111,12 @@ export const listingSchema = z
         firstPeriod: periodNumber,
         columns: hexOfLength(32),
         recordWithinSeconds: z.int().min(RECORDING_SECONDS).max(RECORD_WITHIN_SECONDS_MAX).exactOptional(),
-        /** The value of an interval for each series. Set if one differs from that of `cadence`, to which no field can be added. */
+        /**
+         * For each series, how the readings of an interval are reduced to one value.
+         * Set only if some series differs from `cadence`, whose strict schema allows no new field.
+         */
         takes: z.array(z.enum(takes)).exactOptional(),
-        /** Null if only earlier versions have working hours. */
+        /** The machine's working hours. Null if an earlier version had working hours and this one has none. */
         hours: workingHoursSchema.nullable().exactOptional(),
       })
       .nullable(),
@@ -123,7 +145,7 @@ export function conversionsOf({ columns, converted = [] }: Pick<Listing, 'column
   return converted.filter(({ title }) => columns.some((column) => column.title === title));
 }
 
-/** Whether the owner has chosen that a paused period never leaves. */
+/** Whether the period lies in a pause whose readings the owner has chosen never to send. */
 export function isSkipped(versions: readonly Pick<Listing, 'skipped'>[], period: number): boolean {
   return versions.some(({ skipped = [] }) => skipped.some(([first, last]) => period >= first && period <= last));
 }
@@ -135,7 +157,10 @@ export function skippedField(...lists: readonly Listing['skipped'][]): Pick<List
   return skipped.length === 0 ? {} : { skipped };
 }
 
-/** Returns the field `skipped` of a new listing. It has no earlier versions for the oldest pauses, so those become one. */
+/**
+ * Returns the field `skipped` for a new listing that inherits these pauses.
+ * It has no earlier versions that could hold the pauses beyond the limit, so the oldest pauses are merged into one.
+ */
 export function inheritedSkipped(...lists: readonly Listing['skipped'][]): Pick<Listing, 'skipped'> {
   const { skipped: [oldest, ...later] = [] } = skippedField(...lists);
   if (oldest === undefined) return {};
@@ -143,7 +168,10 @@ export function inheritedSkipped(...lists: readonly Listing['skipped'][]): Pick<
   return { skipped: [[dropped.reduce((least, [first]) => Math.min(least, first), oldest[0]), oldest[1]], ...later] };
 }
 
-/** One version of a listing as a storage node keeps it. `words` is its JSON, or for an unlisted listing a box in hexadecimal. */
+/**
+ * One version of a listing as a storage node keeps it. `words` is the listing's JSON.
+ * For an unlisted listing, it is encrypted and in hexadecimal.
+ */
 export const signedListingSchema = z.strictObject({
   listingId: hexOfLength(32),
   owner: hexOfLength(20),
@@ -178,18 +206,22 @@ export function derived(key: Uint8Array, purpose: string, ...subjects: readonly 
 }
 
 /**
- * The secret in the link of an unlisted listing. It follows from the owner's key, so a restored home has the same link.
- * An older program must not restore a listing for partners, because it would admit everybody who has the link.
+ * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so a restored home has the same link.
+ * A listing for partners uses a different derivation, so that an older program cannot restore it.
+ * That program would admit everybody who has the link.
  */
 export function secretOf({ privateKey }: ChainAccount, listingId: Hex, partnersOnly = false): Hex {
   return toHex(derived(privateKey, partnersOnly ? 'partner-secret' : 'secret', listingId));
 }
 
-/** The box of a listing with sealed data has its own purpose. An older program cannot open it, and so cannot ignore the seal. */
+/**
+ * The purpose label of an encrypted box.
+ * A listing with sealed data has its own label, so an older program cannot open the listing and then ignore that its data is sealed.
+ */
 type Sealed = 'listing' | 'sealed-listing' | 'listing-preview';
 const purposeOf = ({ sealedData }: Listing) => (sealedData ? 'sealed-listing' : 'listing');
 
-/** Without a secret, every member can derive the key. */
+/** Derives the encryption key from the link's secret. Without a secret it uses the listing's id, so every member can derive the key. */
 const keyOf = ({ listingId, secret }: ListingName) => messageKeyFrom(derived(fromHex(secret ?? listingId), 'key'));
 
 export function sealForLink(random: Random, name: ListingName, purpose: Sealed, content: string): Promise<Uint8Array> {
@@ -199,7 +231,7 @@ export function sealForLink(random: Random, name: ListingName, purpose: Sealed, 
 /** Returns null if the box was not made for this link. */
 export async function openWithLink(name: ListingName, purpose: Sealed, box: Uint8Array): Promise<string | null> {
   const bytes = await openBox(keyOf(name), { purpose, context: fromHex(name.listingId) }, box).catch((error: unknown) => {
-    // A listing of this format comes in a box of this format.
+    // A listing of this format never comes in a newer box format, so treat such a box as invalid.
     if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
     throw error;
   });

@@ -1,4 +1,7 @@
-/** An order is the field `for` of a request, by which a buyer asks for a listing (docs/spec/listings.md). Released programs ignore it. */
+/**
+ * A buyer orders a listing (a dataset or feed with a price) by publishing an ordinary request with the extra field `for`. This file builds
+ * and parses that field, which is called the order (docs/spec/listings.md). Releases from before listings existed ignore it.
+ */
 
 import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -9,14 +12,19 @@ import { hexOfLength } from '../enrolment.ts';
 import type { ListingName } from './link.ts';
 import { derived, type Listing, periodNumber } from './listing.ts';
 
-/** A request for a listing lasts at most this long, counted from its block (O7). A buyer leaves a margin for the clocks. */
+/**
+ * The longest lifetime of a request for a listing, counted from its block (rule O7). Buyers ask for less, to allow for clock differences.
+ */
 export const ORDER_SECONDS_MAX = 30 * 86_400;
 
 const claimSchema = z.object({
   id: hexOfLength(8),
   mac: hexOfLength(32),
   mandate: hexOfLength(65).exactOptional(),
-  /** Only for a sealed share: the key for the inner keys, and the buyer's signature of it. */
+  /**
+   * Only for a sealed (end-to-end encrypted) share: the public key to which the owner encrypts the data's keys, and the buyer's signature
+   * on it.
+   */
   seal: z.object({ key: hexOfLength(32), signature: hexOfLength(65) }).exactOptional(),
 });
 /** Shows that a buyer has the invitation to a share (share-rules.ts). */
@@ -25,12 +33,12 @@ export type ShareClaim = z.infer<typeof claimSchema>;
 export const orderSchema = z.object({
   listing: hexOfLength(32),
   version: z.int().min(1),
-  /** Only for an unlisted listing. */
+  /** Proves that the buyer has the secret link. Only for a listing that is hidden from the catalogue. */
   mac: hexOfLength(32).exactOptional(),
   share: claimSchema.exactOptional(),
   /** Only for a feed. `first` and `last` are periods, and both belong to the subscription. */
   subscription: z.object({ id: hexOfLength(32), first: periodNumber, last: periodNumber }).exactOptional(),
-  /** The subscriber takes periods from before a column was added. Released programs would refuse their offers. */
+  /** Set if the subscriber accepts periods that lack a column because it was added later. Older releases would refuse those offers. */
   narrower: z.literal(true).exactOptional(),
 });
 export type Order = z.infer<typeof orderSchema>;
@@ -46,12 +54,15 @@ export function chainPrice(price: bigint | string): bigint {
   return BigInt(price) < PRICE_MIN_WEI ? PRICE_MIN_WEI : BigInt(price);
 }
 
-/** Shows that a buyer has the link. It covers the buyer's address, because everybody can read a request (O3). */
+/**
+ * Returns the MAC that proves that a buyer has the listing's secret link.
+ * It covers the buyer's address, because everybody can read a request and could otherwise copy the MAC (rule O3).
+ */
 export function orderMac(secret: Hex, listingId: Hex, buyer: Hex): Hex {
   return toHex(derived(fromHex(secret), 'order', listingId, buyer));
 }
 
-/** Returns the words of a request for a listing. They are public, so those for an unlisted listing have no title. */
+/** Builds the content of the request that orders a listing. Requests are public, so the title of a hidden listing is omitted. */
 export function orderWords(
   { listing, secret }: { readonly listing: Listing; readonly secret: ListingName['secret'] },
   buyer: Hex,

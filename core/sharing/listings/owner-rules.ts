@@ -1,5 +1,7 @@
 /**
- * The rules O1 to O7, by which an owner's program answers requests for its listings (docs/spec/listings.md). Times are in seconds.
+ * An owner's program answers requests for its listings (datasets or feeds with a price) automatically. Each offer costs the owner a proof
+ * and fees, and locks a deposit. These pure functions therefore decide which requests get an offer, and how many open offers a buyer may
+ * have. They are the rules O1 to O7 in docs/spec/listings.md. Times are in seconds.
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -30,7 +32,7 @@ export interface Promised {
 
 export interface OwnerLimits {
   readonly requestSeconds: number;
-  /** The open offers of one buyer who has paid this owner before, and of one who has not. */
+  /** The most open offers for one buyer: `open` if the buyer has paid this owner before, and `openUnpaid` if not. */
   readonly open: number;
   readonly openUnpaid: number;
 }
@@ -39,17 +41,26 @@ export const ownerLimits: OwnerLimits = { requestSeconds: ORDER_SECONDS_MAX, ope
 type RequestRule = (request: Asking, promised: Promised, limits: OwnerLimits) => boolean;
 
 export const requestRules = {
-  /** A higher price would lock more deposit, and an exclusive sale would end all others. */
+  /**
+   * The request must name exactly the listed price, and must not be exclusive.
+   * A higher price would lock a larger deposit, and an exclusive sale would end all other sales.
+   */
   O1: ({ price, exclusiveUntil }, promised) => price === chainPrice(promised.price) && exclusiveUntil === 0n,
-  /** With other conditions, a buyer could find a secret mean by bisection. */
+  /**
+   * The request must have exactly the listed conditions.
+   * By varying them, a buyer could find a secret statistic, such as the mean, by bisection.
+   */
   O2: ({ requirementHash, everyReading, order }, promised) =>
     requirementHash === promised.requirementHash &&
     everyReading === promised.everyReading &&
     (order.subscription !== undefined) === promised.isFeed,
   O3: ({ order, buyer }, { secret }) => secret === null || order.mac === orderMac(secret, order.listing, buyer),
-  /** A subscriber keeps its version. An order of a dataset keeps it only for that one request. */
+  /**
+   * The buyer must have first asked for this version before it was replaced.
+   * A subscriber then keeps the version, whereas an order of a dataset keeps it only for that one request.
+   */
   O6: (_, { replacedAtSeconds, firstAskedAtSeconds }) => replacedAtSeconds === null || firstAskedAtSeconds <= replacedAtSeconds,
-  /** A receipt binds a storage node until the request's deadline. */
+  /** The request must not last too long, because the storage nodes' promise to deliver binds them until its deadline. */
   O7: ({ deadline, atSeconds }, _, { requestSeconds }) => deadline <= BigInt(atSeconds + requestSeconds),
 } as const satisfies Record<string, RequestRule>;
 
@@ -67,8 +78,9 @@ export function brokenRule(
 const CLOCK_AHEAD_SECONDS = 60;
 
 /**
- * O6: returns when an order or subscription first asked for a version, or Infinity. `requests` are its requests for that version.
- * A request counts only if it keeps the rules, and if the version existed. Otherwise cheap requests could secure every future price.
+ * Returns when an order or subscription first asked for a version, or Infinity (rule O6). `requests` are its requests for that version.
+ * A request counts only if it obeys the rules, and if the version already existed.
+ * Otherwise a buyer could reserve every future price with cheap requests.
  */
 export function firstAskedAt(requests: Iterable<Asking>, promised: Omit<Promised, 'firstAskedAtSeconds'>, sinceSeconds: number): number {
   let first = Infinity;
@@ -81,8 +93,9 @@ export function firstAskedAt(requests: Iterable<Asking>, promised: Omit<Promised
 }
 
 /**
- * O2: returns the positions of the columns on which an offer proves the conditions, or null if one is missing.
- * The hash of a request has no titles, so its titles must not choose. Columns of a feed's later versions do not count.
+ * Returns the positions of the columns on which an offer proves the conditions, or null if one is missing (rule O2).
+ * The listing chooses the columns, and not the request, because the request's hash does not cover its column titles.
+ * Columns of a feed's later versions do not count.
  */
 export function promisedColumns(
   listing: Pick<Listing, 'conditions' | 'columns' | 'feed'>,
@@ -92,7 +105,10 @@ export function promisedColumns(
   return positions.every((position) => position !== null) ? [...positions] : null;
 }
 
-/** O4: of one buyer's requests for a listing, oldest first, only the newest that keeps the rules is answered, while it is open. */
+/**
+ * Returns the one request of a buyer that gets offers for a listing: the newest that obeys the rules, unless it has expired (rule O4).
+ * `requests` are sorted oldest first.
+ */
 export function answeredRequest<Request extends Pick<Asking, 'deadline'>>(
   requests: readonly Request[],
   nowSeconds: bigint,
@@ -102,22 +118,28 @@ export function answeredRequest<Request extends Pick<Asking, 'deadline'>>(
   return newest !== undefined && nowSeconds <= newest.deadline ? newest : undefined;
 }
 
-/** O4: returns the open offers that must be taken back before the answered request gets any. */
+/** Returns the open offers for other requests. They must be withdrawn before the `answered` request gets any (rule O4). */
 export function staleOffers<Offer extends { readonly requestId: Hex }>(open: readonly Offer[], answered: Hex | undefined): Offer[] {
   return open.filter(({ requestId }) => requestId !== answered);
 }
 
-/** O4: a buyer counts as one who has paid only after a sale at this price or more. So a free sample unlocks no dear offers. */
+/**
+ * Whether a buyer counts as a paying one, which needs an earlier sale at this price or more.
+ * A free sample therefore does not raise the limit for expensive offers (rule O4).
+ */
 export function hasPaidFor(price: bigint, highestPaid: bigint | undefined): boolean {
   return highestPaid !== undefined && highestPaid >= price;
 }
 
-/** Each new request costs the owner proofs and fees. So in one day, a buyer may leave only this many times its open offers unsold. */
+/**
+ * Each new request costs the owner proofs and fees.
+ * A buyer therefore gets no more offers once its unsold offers of the last day reach this multiple of its limit of open offers.
+ */
 const UNSOLD_ROUNDS = 10;
 
 /**
- * O4: how many more offers a buyer may get. `open` counts its open offers for all listings, and those that are being made.
- * `unsold` counts those that ended unsold within the last day.
+ * Returns how many more offers a buyer may get (rule O4). `open` counts its open offers for all listings, including those that are being
+ * made. `unsold` counts those that ended unsold within the last day.
  */
 export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimits, unsold = 0): number {
   const most = hasPaid ? limits.open : limits.openUnpaid;
@@ -125,16 +147,17 @@ export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimi
 }
 
 /**
- * O4: how many of a buyer's open offers count against its next one. `ofFeed` counts those of the feed that it is for.
- * A paying buyer keeps room for one offer of each feed. Otherwise one subscription without budget would stop all its others.
+ * Returns how many of a buyer's open offers count against the limit for its next offer (rule O4).
+ * `ofFeed` counts the open offers of that offer's feed. A paying buyer always has room for one offer of each feed.
+ * Otherwise one subscription without budget would block all its others.
  */
 export function countedOffers(open: number, ofFeed: number, limits = ownerLimits): number {
   return ofFeed === 0 ? Math.min(open, limits.open - 1) : open;
 }
 
 /**
- * O4: how many more offers a share may get, whatever its confirmed partner leaves unbought elsewhere.
- * `open` and `unsold` count the share's own offers to all buyers, so further delegates gain no room.
+ * Returns how many more offers a share (data given to one invited partner) may get, regardless of that partner's other unsold offers (rule
+ * O4). `open` and `unsold` count the share's offers to all accounts, so the partner gains nothing by using more accounts.
  */
 export function roomForShare(open: number, unsold: number, limits = ownerLimits): number {
   return roomForOffers(open, false, limits, unsold);
@@ -147,7 +170,10 @@ export function roomForDeposits(deposit: bigint, locked: bigint, limit: bigint):
 
 /** An open offer keeps its deposit for this long, even if another buyer needs the room. */
 const HELD_SECONDS = 3600;
-/** A buyer who has never paid, and has left an offer unsold, displaces nobody for this long. One who has paid waits `HELD_SECONDS`. */
+/**
+ * After leaving an offer unsold, a buyer who has never paid must wait this long before other offers are withdrawn in its favour.
+ * A buyer who has paid waits only `HELD_SECONDS`.
+ */
 const UNPAID_WAIT_SECONDS = 86_400;
 
 /** A buyer whose next offer does not fit below the limit of deposits. `open` counts its open offers. */
@@ -158,8 +184,8 @@ export interface Waiting {
 }
 
 /**
- * Returns the oldest open offers whose deposits free `lacking` wei for a waiting buyer. Returns none if the buyer must wait on.
- * Without this, buyers who never buy could hold all deposits until their requests lapse.
+ * Chooses the oldest open offers to withdraw, so that their deposits free `lacking` wei for a waiting buyer. Returns an empty list if the
+ * buyer must keep waiting. Without this, buyers who never buy could tie up all deposits until their requests expire.
  */
 export function displacedOffers<Offer extends { readonly deposit: bigint; readonly atSeconds: number }>(
   open: readonly Offer[],
@@ -180,7 +206,10 @@ export function displacedOffers<Offer extends { readonly deposit: bigint; readon
   return freed >= lacking ? displaced : [];
 }
 
-/** O5: a period is offered unless it is on offer, or this buyer has bought it under any request, whatever came of that purchase. */
+/**
+ * Whether a feed's period should be offered to a subscriber (rule O5).
+ * It is not if it is already on offer, or if this buyer has bought it under any request, even if that purchase was refunded.
+ */
 export function isPeriodDue(
   period: number,
   { first, last }: { readonly first: number; readonly last: number },

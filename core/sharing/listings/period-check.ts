@@ -1,4 +1,8 @@
-/** Checks a period's table against one version of its feed's conditions, as the proof will (rule O9 in docs/spec/listings.md). */
+/**
+ * A feed sells a machine's readings period by period, and promises conditions such as a range of values.
+ * This file checks a period's table against one version of those conditions, just as the proof will.
+ * If the table fails, it describes the reading or the gap that is the cause (rule O9 in docs/spec/listings.md).
+ */
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';

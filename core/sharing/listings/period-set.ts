@@ -1,11 +1,14 @@
 export type PeriodRun = [first: number, count: number];
 
-/** A set of period numbers. It stores runs of consecutive periods, so an unbroken year costs as much as one period. */
+/**
+ * A set of period numbers, such as the hours of a feed that a buyer has paid for.
+ * It stores runs of consecutive numbers, so an unbroken year takes as little memory as one period.
+ */
 export class PeriodSet {
-  /** Ascending, with a gap between any two. */
+  /** The runs are sorted in ascending order, and never touch or overlap. */
   readonly #runs: PeriodRun[];
 
-  /** `runs` must come from {@link runs}. */
+  /** `runs` is not validated, so it must come from the getter {@link runs} of another set. */
   constructor(runs: readonly Readonly<PeriodRun>[] = []) {
     this.#runs = runs.map(([first, count]) => [first, count]);
   }
@@ -70,7 +73,7 @@ export class PeriodSet {
     return place < 0 ? period : Math.max(period, endOf(this.#runs[place] as PeriodRun));
   }
 
-  /** Returns the place of the last run that begins at or before the period, or -1. */
+  /** Returns the index of the last run that begins at or before the period, or -1. */
   #placeOf(period: number): number {
     let low = 0;
     let high = this.#runs.length;

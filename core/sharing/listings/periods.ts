@@ -1,6 +1,7 @@
 /**
- * Cuts time into the periods of a feed, and says when a period closes (docs/spec/feeds.md).
- * Periods are numbered from 1970. A period holds its start, but not its end. All times are Unix milliseconds.
+ * A feed sells a machine's readings in periods, such as hours or days.
+ * This file converts between times and period numbers, and computes when a period closes, that is, stops waiting for more readings
+ * (docs/spec/feeds.md). Periods are numbered from 1970. A period includes its start, but not its end. All times are Unix milliseconds.
  */
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
@@ -15,12 +16,18 @@ export function isPeriodLength(seconds: number): boolean {
   return Number.isInteger(seconds) && seconds >= PERIOD_SECONDS_MIN && DAY_SECONDS % seconds === 0;
 }
 
-/** A row must not span two periods. A day in a zone may have 23 or 25 hours, so its rows must divide an hour. */
+/**
+ * Whether a feed may have one row every `everyMs`. A row must not span two periods.
+ * A day in a time zone may have 23 or 25 hours, so there the interval must divide an hour.
+ */
 export function isRowLength(everyMs: number, periodSeconds: number, zone: string | null): boolean {
   return (zone === null ? 1000 * periodSeconds : 3_600_000) % everyMs === 0;
 }
 
-/** How a feed is cut into periods and rows. Only periods of a day may follow a zone. Without `every`, rows are the readings. */
+/**
+ * How a feed is cut into periods and rows. Only daily periods may follow a time zone.
+ * `every` reduces the readings to one row for each interval. If it is null, the rows are the raw readings.
+ */
 export const cadenceSchema = z
   .strictObject({
     periodSeconds: z.int().refine(isPeriodLength),
@@ -50,13 +57,19 @@ export function periodRange(cadence: Periods, period: number): PeriodRange {
   return { fromMs: startOf(cadence, period), toMs: startOf(cadence, period + 1) };
 }
 
-/** The conditions are the same for all periods, so they must fit the day on which the clocks go forward. */
+/**
+ * Returns the length of the feed's shortest period.
+ * The same conditions apply to all periods, so they must also fit the short day on which daylight saving time begins.
+ */
 export function shortestPeriodMs({ cadence, firstPeriod }: { readonly cadence: Periods; readonly firstPeriod: number }): number {
   const ranges = Array.from({ length: cadence.zone === null ? 1 : 380 }, (_, day) => periodRange(cadence, firstPeriod + day));
   return Math.min(...ranges.map(({ fromMs, toMs }) => toMs - fromMs));
 }
 
-/** The last day whose start a `Zone` can look up is in the year 9999. Numbers of periods may come from other parties. */
+/**
+ * Beyond this day number, we ignore the time zone.
+ * A `Zone` can look up days only until the year 9999, and other parties may send larger period numbers.
+ */
 const ZONE_DAYS_MAX = 2_900_000;
 
 function startOf({ periodSeconds, zone: name }: Periods, period: number): number {

@@ -1,4 +1,7 @@
-/** Names what a column measures, for the catalogue's filter and search. */
+/**
+ * Derives the physical quantity that a column measures, such as "temperature", from the column's unit.
+ * The catalogue of datasets uses these names for its filter and search.
+ */
 import type { Column } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 
@@ -23,7 +26,7 @@ const examples = {
 export const namedQuantities = Object.keys(examples);
 const names = new Map(Object.entries(examples).map(([name, unit]) => [unitInSi(unit).si, name]));
 
-/** A quantity without a name goes by its unit. Returns null for a number without a unit. */
+/** Returns the quantity that a unit measures, or the unit itself if we have no name for the quantity. Returns null for an empty unit. */
 export function quantityName(unit: string): string | null {
   return unit === '' ? null : (names.get(unitInSi(unit).si) ?? unit);
 }

@@ -1,4 +1,9 @@
-/** The rules S1 to S6 and S8, by which only the confirmed partner of a share gets offers (docs/spec/shares.md). */
+/**
+ * A share gives a dataset or a feed to one partner, whom the owner invites and then confirms.
+ * The partner's requests carry a claim, which proves that the sender has the invitation's key.
+ * The partner can also sign a mandate, which lets its delegate (an unattended gateway) ask on its behalf.
+ * This file creates and checks both, so that only the confirmed partner gets offers (rules S1 to S6 and S8 in docs/spec/shares.md).
+ */
 import { hashMessage } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -21,7 +26,10 @@ export const shareSchema = z.strictObject({
   /** `fromMs` is included, and `untilMs` is not. */
   fromMs: z.int().nullable(),
   untilMs: z.int().nullable(),
-  /** A restore gives the home another epoch. `isVouched` marks the partner of a sealed share who was confirmed only by name. */
+  /**
+   * The partner whom the owner has confirmed. The home's `epoch` changes with a restore, which makes earlier confirmations invalid.
+   * `isVouched` marks the partner of a sealed (end-to-end encrypted) share who was confirmed only by name.
+   */
   confirmed: z.strictObject({ partner: hexOfLength(20), epoch: z.string(), isVouched: z.literal(true).exactOptional() }).nullable(),
 });
 export type Share = z.infer<typeof shareSchema>;
@@ -31,7 +39,10 @@ export function shareKey({ privateKey }: ChainAccount, listingId: Hex, shareId: 
   return toHex(derived(privateKey, 'share', listingId, shareId));
 }
 
-/** The first 80 bits ignore the key. Somebody who edits the partner's file chooses that key, and could find a collision in 2^40 tries. */
+/**
+ * Returns the code that owner and partner compare by phone. Its first 80 bits depend only on the partner's address.
+ * If they also depended on the key, an attacker who edits the invitation could choose that key, and find a collision in 2^40 tries.
+ */
 export function partnerCode(key: Hex, partner: Hex): string {
   const ofPartner = toHex(derived(fromHex(partner), 'partner-code')).slice(2, 22);
   const ofShare = toHex(derived(fromHex(key), 'share-code', partner)).slice(2, 6);
@@ -40,7 +51,10 @@ export function partnerCode(key: Hex, partner: Hex): string {
 
 const shareTag = (key: Hex) => toHex(derived(fromHex(key), 'share-taken').subarray(0, 4));
 
-/** Names a share in its first half, and the partner in its second. Only those who have this share's invitation can compute either. */
+/**
+ * Returns the tag by which a listing shows that a partner is confirmed. Its first half identifies the share, and its second half the
+ * partner. Only those who have this share's invitation can compute either half.
+ */
 export function partnerTag(key: Hex, partner: Hex): Hex {
   return `${shareTag(key)}${toHex(derived(fromHex(key), 'share-confirmed', partner)).slice(2, 10)}`;
 }
@@ -57,12 +71,15 @@ export function confirmationIn({ partners = [] }: Pick<Listing, 'partners'>, key
 const mandateDigest = (key: Hex, delegate: Hex) => hashMessage(derived(fromHex(key), 'share-mandate', delegate));
 const claimMac = (key: Hex, buyer: Hex, partner: Hex) => toHex(derived(fromHex(key), 'share-claim', buyer, partner));
 
-/** Lets one delegate ask for one share in the partner's place. */
+/** Signs a mandate, which lets one delegate request one share on the partner's behalf. */
 export function signMandate(partner: ChainAccount, key: Hex, delegate: Hex): Hex {
   return signDigest(partner, mandateDigest(key, delegate));
 }
 
-/** Returns the address for which a buyer asks. With a malformed mandate, it asks for itself. */
+/**
+ * Returns the address on whose behalf a buyer asks, which is the signer of the mandate.
+ * If the mandate is missing or malformed, returns the buyer itself.
+ */
 export function principalOf(key: Hex, buyer: Hex, mandate: Hex | undefined): Hex {
   return (mandate && signerOfDigest(mandate, mandateDigest(key, buyer))) ?? buyer;
 }
@@ -71,24 +88,33 @@ export function shareClaim(id: Hex, key: Hex, buyer: Hex, mandate?: Hex): ShareC
   return { id, mac: claimMac(key, buyer, principalOf(key, buyer, mandate)), ...(mandate && { mandate }) };
 }
 
-/** S1: returns the claimant, or null if the claim was not made for this buyer with this share's key. */
+/**
+ * Verifies a claim, and returns the address on whose behalf it was made.
+ * Returns null if the claim was not made for this buyer with this share's key (rule S1).
+ */
 export function claimantOf(key: Hex, buyer: Hex, { mac, mandate }: ShareClaim): Hex | null {
   const claimant = principalOf(key, buyer, mandate);
   return mac === claimMac(key, buyer, claimant) ? claimant : null;
 }
 
-/** It names the listing, and so the owner. Otherwise an edited invitation could bind the partner to a stranger, with the true code. */
+/**
+ * The hash with which a partner signs its encryption key. It covers the listing, and so the owner.
+ * Otherwise an edited invitation could bind the partner to a stranger, although the code matches.
+ */
 const partnerKeyDigest = (key: Hex, listingId: Hex, partnerKey: Hex) =>
   hashMessage(derived(fromHex(key), 'partner-key', listingId, partnerKey));
 
-/** Signs the buyer's key for one sealed share. The chain cannot say who has sent a request, because its operator can forge it. */
+/**
+ * Signs the buyer's encryption key for one sealed share.
+ * The sender that the chain reports for a request is not proof enough, because the network's operator could forge it.
+ */
 export function signPartnerKey(buyer: ChainAccount, key: Hex, listingId: Hex): NonNullable<ShareClaim['seal']> {
   const partnerKey = toHex(partnerKeyOf(buyer, listingId).publicKey);
   const signature = signDigest(buyer, partnerKeyDigest(key, listingId, partnerKey));
   return { key: partnerKey, signature };
 }
 
-/** S8: whether the buyer has signed the claim's key for this share. */
+/** Whether the buyer has signed the encryption key in the claim for this share (rule S8). */
 export function hasSignedKey(key: Hex, listingId: Hex, buyer: Hex, { seal }: ShareClaim): boolean {
   return seal !== undefined && isDigestSignedBy(buyer, seal.signature, partnerKeyDigest(key, listingId, seal.key));
 }
@@ -99,7 +125,7 @@ export function hasShareEnded({ ended, endedShares = [] }: Ends, shareId: Hex): 
   return ended || endedShares.includes(shareId);
 }
 
-/** A request with a valid claim. `version` is the one that it names. */
+/** A request with a valid claim. `version` is the version of the listing that the request names. */
 export interface Claimed {
   readonly share: Share;
   readonly claimant: Hex;
@@ -123,7 +149,7 @@ export function brokenShareRule(claimed: Claimed | undefined, newest: Ends, epoc
   return Object.entries(shareRules).find(([, holds]) => !holds(claimed, newest, epoch))?.[0] ?? null;
 }
 
-/** S6: returns those of the `asked` periods that lie wholly within the bounds. */
+/** Narrows the `asked` periods to those that lie wholly within the share's time range (rule S6). */
 export function sharedPeriods(cadence: Cadence, { fromMs, untilMs }: Bounds, asked: { readonly first: number; readonly last: number }) {
   return {
     first: fromMs === null ? asked.first : Math.max(asked.first, periodAt(cadence, fromMs - 1) + 1),

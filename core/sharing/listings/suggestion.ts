@@ -1,4 +1,7 @@
-/** Suggests the conditions that an owner promises. They are public, so they are round numbers that say little about single readings. */
+/**
+ * An owner who lists data for sale promises conditions, such as a range of values. This file suggests such conditions from the data.
+ * Conditions are public, so the suggestions use round numbers that reveal little about single readings.
+ */
 
 import { roleByName } from '../../dataset/column-role.ts';
 import { decimalText, placeOfFact } from '../../dataset/table/facts.ts';
@@ -52,7 +55,10 @@ export function leastConditions(columns: readonly NamedColumn[]): Requirement {
   return { version: 2, slots: ranked.slice(0, 1).map((column) => slotOf(column, [{ fact: 'values', atLeast: '1' }])), keywords: [] };
 }
 
-/** Whether the columns that the conditions find by their titles meet them. A unit in doubt counts only if it is the column's own. */
+/**
+ * Whether the columns meet the conditions, which select them by title.
+ * If a unit is ambiguous, the condition counts as met only if it names exactly the column's unit.
+ */
 export function meetsConditions(conditions: Requirement, columns: readonly KnownColumn[]): boolean {
   try {
     const tried = tryColumns(conditions, columns, columnsAsked(conditions, columns));

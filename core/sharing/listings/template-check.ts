@@ -1,4 +1,8 @@
-/** Checks a delivered period against the promise of a fleet's template (docs/spec/fleets.md, "Invited machines"). */
+/**
+ * A fleet collects the readings of many similar machines, and its template says which ranges of values and how many readings are expected.
+ * This file checks one delivered period (such as one machine's hour) against the template, and describes the first violation
+ * (docs/spec/fleets.md, "Invited machines").
+ */
 import { z } from 'zod';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../../dataset/decimal.ts';
@@ -9,7 +13,7 @@ import { neededValues, rowTimes } from './coverage.ts';
 import { type PeriodRange, periodRange } from './periods.ts';
 import type { Template, TemplateColumn } from './template.ts';
 
-/** The first promise that a period misses. A home stores it as facts, so that its sentence can change. */
+/** The first expectation that a period violates. The home stores the figures and not a message, so that the wording can change later. */
 export const missSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('range'),
@@ -72,7 +76,7 @@ export async function checkTemplate(table: Table, template: Template, period: nu
   for (const { column, count } of measured) {
     const { title, intervalMs, optional } = column;
     if (optional && absent.includes(title)) continue;
-    // A silent sensor does not show that its range was kept.
+    // A column with a range needs at least one value, because a sensor without readings does not show that the range was kept.
     const forRange = between.some((each) => each.title === title) ? 1 : 0;
     const needed = coverage === null || intervalMs === undefined ? forRange : neededValues(coverage, range.toMs - range.fromMs, intervalMs);
     if (count < needed) return { kind: 'values', title, found: count, needed };
@@ -80,7 +84,7 @@ export async function checkTemplate(table: Table, template: Template, period: nu
   return maxGapSeconds === null ? null : gapIn(times, range, maxGapSeconds);
 }
 
-/** A silent series is a column of texts, and has no values. */
+/** Counts a column's values, and finds its extremes. A sensor without readings arrives as a text column, and gets a count of 0. */
 async function measure(table: Table, position: number, column: TemplateColumn): Promise<Measured> {
   const found = table.columns[position];
   if (found?.kind !== 'number' || found.title !== column.title || found.unit !== column.unit)
@@ -105,7 +109,10 @@ function isBetween(value: Decimal, low: string, high: string): boolean {
   return compareDecimals(value, boundOf(low)) >= 0 && compareDecimals(value, boundOf(high)) <= 0;
 }
 
-/** The times before the first and after the last row are gaps too. */
+/**
+ * Returns the longest gap between rows if it exceeds the limit, and otherwise null.
+ * The times before the first and after the last row are gaps too.
+ */
 function gapIn(times: Float64Array, { fromMs, toMs }: PeriodRange, allowedSeconds: number): Miss | null {
   let longest = { start: 0, end: 0 };
   for (let row = 0; row <= times.length; row++) {

@@ -1,4 +1,8 @@
-/** Compares an owner's series with the columns of a template (docs/spec/feeds.md#units). Only the owner chooses a series. */
+/**
+ * A buyer's template lists the columns that it wants from a machine, and the owner fills each column with a series (one sensor's readings).
+ * This file checks whether a series fits a column, needs a unit conversion, or needs an answer from the owner.
+ * It also suggests series by their names, but only the owner makes the choice (docs/spec/feeds.md#units).
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Series } from '../../dataset/readings/readings.ts';
 import { FAHRENHEIT_DIFFERENCE, isGauge, plainUnit, type SeriesConversion } from '../../dataset/readings/series-conversion.ts';
@@ -15,13 +19,16 @@ type Stated = Pick<Series, 'name' | 'kind' | 'unit'>;
 
 /** What the owner has said about a series. */
 export interface SeriesAnswers {
-  /** The unit of the series. It settles what the source leaves open, and never overrides the source. */
+  /** The unit of the series. It applies if the source's unit is missing or ambiguous, and never overrides the source. */
   readonly unit?: string | undefined;
   /** Whether the series is a temperature difference. */
   readonly isDifference?: boolean | undefined;
 }
 
-/** `unsure` asks for the series' `unit`, and `difference` asks for `isDifference`. */
+/**
+ * How a series fits a column. For `unsure`, the owner must state the series' `unit`.
+ * For `difference`, the owner must answer `isDifference`.
+ */
 export type SeriesMatch =
   | { readonly fit: 'fits' | 'unsure' | 'difference' }
   | { readonly fit: 'converts'; readonly conversion: SeriesConversion }
@@ -36,7 +43,8 @@ export function matchSeries(column: TemplateColumn, series: Stated, { unit: give
     : { fit: column.unit === '' ? ('fits' as const) : ('unsure' as const) };
   if (given === undefined || known.fit === 'differs') return known;
 
-  // Under the title of a difference, °C can mean kelvins. That is wrong for a series that the owner calls a temperature.
+  // If a column's title suggests a temperature difference, °C can mean kelvins.
+  // So ignore the title if the owner says that the series is not a difference.
   const confirms = given === column.unit || canMean(given, isDifference === false ? { ...column, title: 'temperature' } : column);
   const unit = confirms ? column.unit : readUnit(given, name).recorded;
   const isMeant = (spelling: string) =>
@@ -54,7 +62,8 @@ export function matchSeries(column: TemplateColumn, series: Stated, { unit: give
 export const seriesFit = (column: TemplateColumn, series: Stated, answers?: SeriesAnswers) => matchSeries(column, series, answers).fit;
 
 function matchUnit(column: TemplateColumn, name: string, spelling: string, isDifference: boolean | undefined): SeriesMatch {
-  // A title can settle a spelling such as `g`. The buyer's title says nothing about the owner's machine.
+  // A name can resolve an ambiguous unit such as `g`.
+  // Use the series' name, because the buyer's column title says nothing about the owner's machine.
   const { recorded, meanings } = readUnit(spelling, name);
   if (isSameUnit(recorded, column.unit)) return { fit: 'fits' };
   const scale = readUnit(spelling, 'temperature').recorded;
@@ -67,7 +76,10 @@ function matchUnit(column: TemplateColumn, name: string, spelling: string, isDif
 
 const isTemperature = (unit: string) => unitInSi(plainUnit(unit)).si === 'K';
 
-/** Kelvins serve for temperatures and for differences, so they always need an answer. */
+/**
+ * Matches two temperature units. The conversion depends on whether the series is a temperature or a difference, so the owner is asked
+ * unless that is clear. Kelvins alone never make it clear, because they are used for both.
+ */
 function matchTemperature({ title, unit }: TemplateColumn, name: string, from: string, answer: boolean | undefined): SeriesMatch {
   if (isSameUnit(from, unit)) return { fit: 'unsure' };
   const units = [from, unit];
@@ -77,7 +89,10 @@ function matchTemperature({ title, unit }: TemplateColumn, name: string, from: s
   return { fit: 'converts', conversion: { from, ...(isDifference && { isDifference }) } };
 }
 
-/** Units such as N·m and J have the same SI unit, but the export of a purchase does not convert them either. */
+/**
+ * Whether a feed may convert between two units.
+ * The same SI unit is not enough: N·m and J, for example, are not converted here, just as in the export of a purchase.
+ */
 function canConvert(from: string, to: string): boolean {
   const [own, asked] = [plainUnit(from), plainUnit(to)];
   if (isGauge(from) !== isGauge(to) || unitInSi(own).si !== unitInSi(asked).si) return false;
@@ -95,17 +110,20 @@ function differs(column: TemplateColumn, { name, kind, unit }: Stated): SeriesMa
   };
 }
 
-/** What the owner confirms for an `unsure` series. */
+/** Returns the statement that the owner must confirm for an `unsure` series. */
 export function unitStatement(column: TemplateColumn, name: string): Sentence {
   return say`The series "${name}" has ${contentOf(column)}.`;
 }
 
-/** What the owner answers for the fit `difference`. */
+/** Returns the question that the owner must answer if the fit is `difference`. */
 export function differenceQuestion(name: string): Sentence {
   return say`Is "${name}" a temperature, or a difference of temperatures? A temperature of 10 °C is 50 °F, but a difference of 10 °C is 18 °F.`;
 }
 
-/** Returns for each column the one series that resembles it, if no other column gets that series too. The same unit wins. */
+/**
+ * Suggests a series for each column by its name, and prefers one that has the column's unit.
+ * A column gets no suggestion if several series are equally good, or if another column would get the same series.
+ */
 export function suggestedSeries<Item extends Stated>(columns: readonly TemplateColumn[], all: readonly Item[]): (Item | undefined)[] {
   return withoutRepeats(
     columns.map((column) => {
@@ -145,7 +163,7 @@ export function seriesLike<Item extends Stated>(
         });
       const found = onlyOfFirst(
         differingBy((word) => word === own.join('')),
-        // Another source can have the same names.
+        // A machine on another source can use exactly the same series names.
         unused.filter((series) => series.name === name),
         differingBy((word) => own.includes(word)),
         differingBy((word, old) => number !== null && numberAtEnd(word) === number && stemOf(word) === stemOf(old)),

@@ -1,4 +1,8 @@
-/** A template is the shape that all feeds of a fleet have (docs/spec/fleets.md). Its file comes from another member, and is untrusted. */
+/**
+ * A fleet collects the feeds of many similar machines in one table. Its template says what each feed must have: the columns and their
+ * units, the length of a period, and promises such as ranges of values (docs/spec/fleets.md). This file reads and writes templates, and
+ * checks whether a feed's listing fits one. A template file comes from another member, so it is untrusted input.
+ */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -32,7 +36,7 @@ const columnSchema = z.strictObject({
   title: label(300).min(1),
   unit: label(100),
   kind: z.enum(['number', 'text']),
-  /** Only if the cadence has `every`, which gives the default. */
+  /** How the readings of an interval are reduced to one value. Allowed only if `cadence.every` is set, which also gives the default. */
   take: z.enum(takes).optional(),
   /** The sampling rate that the coverage refers to. Without it, an owner could meet any percentage by claiming a slow rate. */
   intervalMs: z
@@ -47,7 +51,7 @@ export type TemplateColumn = z.infer<typeof columnSchema>;
 
 export const templateSchema = z.strictObject({
   name: label(80).min(1),
-  /** Without the time. */
+  /** All columns except the time column. */
   columns: z
     .array(columnSchema)
     .min(1)
@@ -71,7 +75,7 @@ export interface Shaped extends Pick<Listing, 'columns' | 'conditions' | 'sampli
 
 const noFeed = say`The listing sells a dataset, not a feed.`;
 
-/** Returns a template that the listing fits. @throws AppError `TEMPLATE_INVALID` */
+/** Derives a template from an existing feed's listing, such that the listing fits it. @throws AppError `TEMPLATE_INVALID` */
 export function templateOf(name: string, listing: Shaped): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Choose another feed as the model.`);
   const { feed, sampling, everyReading } = listing;
@@ -114,7 +118,7 @@ export function templateText(template: Template): string {
   return `${JSON.stringify({ format, ...template }, null, 2)}\n`;
 }
 
-/** @throws AppError `TEMPLATE_INVALID` */
+/** Parses and validates the text of a template file. @throws AppError `TEMPLATE_INVALID` */
 export function readTemplate(text: string): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
@@ -149,7 +153,7 @@ function validated(fields: object, refusal: (what: Sentence) => AppError): Templ
 const invalidField = (path: string) => say`The field "${path}" of the template is missing or invalid.`;
 
 function contradictionIn({ columns, cadence, promise }: Template): Sentence | null {
-  // A listing allows these two, but no owner's program would make such a feed.
+  // A listing's schema allows these two values, but an owner's program never creates such a feed, so no machine could fit the template.
   if (cadence.periodSeconds % 60 !== 0) return invalidField('cadence.periodSeconds');
   if (cadence.zone === 'UTC') return invalidField('cadence.zone');
   const titles = new Set([TIME_TITLE]);
@@ -174,7 +178,7 @@ function contradictionIn({ columns, cadence, promise }: Template): Sentence | nu
   return null;
 }
 
-/** Says the first thing in which a listing differs from the template, or promises less. Returns null if the listing fits. */
+/** Describes the first point in which a listing differs from the template, or promises less. Returns null if the listing fits. */
 export function misfitOf(template: Template, listing: Shaped): Sentence | null {
   const { feed } = listing;
   if (feed === null) return noFeed;
@@ -231,7 +235,10 @@ function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pic
 
 type Content = Pick<Listing['columns'][number], 'kind' | 'unit'>;
 
-/** Says what a column holds. A unit that people write like that of `other` goes by its code. */
+/**
+ * Describes a column's content for a message, such as "numbers in °C".
+ * If its unit would be displayed like that of `other`, the unit's code is shown instead.
+ */
 export function contentOf({ kind, unit }: Content, other?: Content): Sentence {
   if (kind === 'text') return say`texts`;
   if (unit === '') return say`numbers without a unit`;
@@ -240,7 +247,10 @@ export function contentOf({ kind, unit }: Content, other?: Content): Sentence {
 
 type Slot = RequirementSlot | undefined;
 
-/** An optional column needs no condition, because it can get its series later. */
+/**
+ * Describes the first promise of the template that the listing's conditions lack, or returns null.
+ * An optional column needs no condition, because it may be empty now and get a sensor later.
+ */
 function conditionMisfit({ columns, promise }: Template, [time, ...slots]: readonly Slot[], lengthMs: number): Sentence | null {
   const atLeast = (slot: Slot, fact: string, bound: string | number) => isOrdered(String(bound), boundIn(slot, fact, 'atLeast'));
   const atMost = (slot: Slot, fact: string, bound: string | number) => isOrdered(boundIn(slot, fact, 'atMost'), String(bound));
@@ -272,7 +282,10 @@ function slotsByColumn({ conditions, columns }: Shaped): Slot[] {
   });
 }
 
-/** Returns the value that a column keeps of an interval. A text always keeps its last one. */
+/**
+ * Returns how a column reduces the readings of an interval to one value, or undefined if the feed has no intervals.
+ * A text column always takes the last value.
+ */
 export function takeOf({ kind, take }: Pick<Content, 'kind'> & Pick<TemplateColumn, 'take'>, { every }: Cadence): TemplateColumn['take'] {
   if (every === null) return undefined;
   return kind === 'text' ? 'last' : (take ?? every.take);

@@ -1,4 +1,8 @@
-/** Counts which of a feed's recent periods were delivered (docs/spec/listings.md#a-feeds-track-record). */
+/**
+ * A feed sells a machine's readings period by period.
+ * Its track record shows buyers how reliable it is: for each of the last 30 days, how many periods were ordered, were delivered, and failed
+ * their check. This file computes the track record from the feed's sales (docs/spec/listings.md#a-feeds-track-record).
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import { DAY_MS } from '../../dataset/table/intervals.ts';
@@ -42,9 +46,10 @@ export function trackRecord(
       if (period !== null && period >= firstPeriod && period < current) (state === 'paid' ? paid : failed).add(period);
   }
   const firstDay = Math.floor(nowMs / DAY_MS) - DAYS + 1;
-  // A day in a time zone counts for the day in UTC that has most of it.
+  // Returns the first period of a UTC day. A daily period in another time zone belongs to the UTC day that contains most of it.
   const firstOf = (day: number) => Math.min(current, Math.max(firstPeriod, periodAt(cadence, day * DAY_MS + 500 * cadence.periodSeconds)));
-  // The budget is secret. A subscriber who leaves an offer wants no further period.
+  // A subscriber's budget is secret, so we cannot see when it ran out.
+  // We assume that the demand ends at the first offer that the subscriber did not buy.
   const wanted = demands.map(({ first, last, deadlineMs, unbought }) => ({
     first,
     end: unbought.reduce((least, period) => Math.min(least, period), Math.min(last + 1, periodAt(cadence, Math.min(deadlineMs, nowMs)))),

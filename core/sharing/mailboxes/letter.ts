@@ -1,6 +1,8 @@
 /**
- * The signed letters of a mailbox, and their HTTP bodies (docs/spec/mailboxes.md).
- * Invariant: a letter is checked without the chain and without other letters, so it can arrive first and through anybody.
+ * Members do not connect to each other, so they exchange encrypted messages, called letters, through a mailbox at the storage nodes.
+ * One member, the opener, creates the mailbox, and gives its secret to guests.
+ * This file signs and checks letters, and defines their HTTP bodies (docs/spec/mailboxes.md).
+ * Invariant: checking a letter needs neither the chain nor other letters, so letters can arrive in any order, and anybody can forward them.
  */
 
 import { hmac } from '@noble/hashes/hmac.js';
@@ -33,7 +35,7 @@ export interface MailboxAddress {
 const rulesSchema = z.strictObject({
   /** Who may write besides the opener: all who have the secret, only the named guests, or nobody ever again. */
   access: z.enum(['open', 'named', 'closed']),
-  /** The guests whose room no other guest can take. */
+  /** The guests with reserved storage, which unnamed guests cannot use up. */
   named: z.array(hexOfLength(20)).max(NAMED_MAX),
 });
 export type MailboxRules = z.infer<typeof rulesSchema>;
@@ -84,7 +86,9 @@ export function mailboxIdOf({ opener, writeKey }: MailboxAddress): Hex {
   return toHex(sha256(new Encoder().text('vouchsafe:mailbox:1').bytes(fromHex(opener)).bytes(fromHex(writeKey)).finish()));
 }
 
-/** The opener is `account`. The result is the same each time. */
+/**
+ * Signs the opener's consent to a mailbox. `account` is the opener. The signature is deterministic, so signing again gives the same result.
+ */
 export function signOpening(account: ChainAccount, place: CataloguePlace, secret: Hex): Hex {
   return signDigest(account, openingDigest(place, addressOf({ opener: account.address, secret })));
 }
@@ -112,7 +116,7 @@ export function isLetterOf(id: Hex, letter: Letter, place: CataloguePlace): bool
   );
 }
 
-/** Shows that `reader` knows the secret. The proof is useless to any other pseudonym. */
+/** Returns a proof for the storage nodes that `reader` knows the mailbox's secret. No other account can use the proof. */
 export function readingProof(reader: Hex, place: CataloguePlace, mailbox: Mailbox): Hex {
   return toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(readingDigest(place, addressOf(mailbox), reader))));
 }

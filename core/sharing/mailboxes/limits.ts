@@ -1,14 +1,21 @@
-/** The bounds of mailboxes that nodes and readers share (docs/spec/mailboxes.md). A *guest* is any author but the opener. */
+/**
+ * A mailbox holds encrypted messages (letters) at the storage nodes.
+ * The member who created it is its opener, and all other authors are guests, of whom the opener can name some to reserve storage for them.
+ * Storage nodes and readers both apply these size limits (docs/spec/mailboxes.md).
+ */
 
-/** The mailboxes of one opener, including closed ones. */
+/** The most mailboxes that one opener may have, including closed ones. */
 export const MAILBOXES_MAX = 2000;
 export const OPENER_BOX_BYTES_MAX = 64 * 1024;
 export const GUEST_BOX_BYTES_MAX = 256 * 1024;
 export const NAMED_MAX = 100;
 export const UNNAMED_MAX = 8;
-/** The named guests of a mailbox share this room. The unnamed ones have the same room again. */
+/** The total size of all named guests' letters in one mailbox. The unnamed guests have a separate allowance of the same size. */
 export const GUESTS_BYTES_MAX = 2 ** 20;
-/** What a letter costs besides its box. */
+/** The size that is counted for each letter in addition to its encrypted content (its box). */
 export const LETTER_OVERHEAD_BYTES = 1024;
-/** The size of a full mailbox as JSON. Boxes are hexadecimal. The opener counts twice, which covers its rules. */
+/**
+ * The largest size of a mailbox as JSON. Hexadecimal encoding doubles the boxes.
+ * The opener's box is counted twice, to leave room for the access rules in its letter.
+ */
 export const MAILBOX_JSON_BYTES_MAX = 2 * (2 * OPENER_BOX_BYTES_MAX + 2 * GUESTS_BYTES_MAX);

@@ -1,6 +1,8 @@
 /**
- * Decides which letters a mailbox keeps (docs/spec/mailboxes.md). All letters here are verified, and belong to one mailbox.
- * Invariant: unless a mailbox is full, the result does not depend on the order of arrival. Nodes and readers therefore agree.
+ * A mailbox at the storage nodes keeps the newest message (letter) of each author.
+ * The letter of its creator, the opener, also says which other authors (guests) may write.
+ * This file decides which letters are kept (docs/spec/mailboxes.md). Callers must pass verified letters of a single mailbox.
+ * Invariant: unless the mailbox is full, the result does not depend on the order of arrival, so storage nodes and readers agree.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { AppError } from '../../base/app-error.ts';
@@ -8,7 +10,7 @@ import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { boxBytes, type Letter, type MailboxRules } from './letter.ts';
 import { GUESTS_BYTES_MAX, LETTER_OVERHEAD_BYTES, UNNAMED_MAX } from './limits.ts';
 
-/** A mailbox without its opener's letter is open, and names nobody. */
+/** Returns the access rules from the opener's letter. Without that letter, the mailbox is open and has no named guests. */
 export function rulesIn(letters: readonly Letter[]): MailboxRules {
   return letters.find(({ rules }) => rules !== null)?.rules ?? { access: 'open', named: [] };
 }
@@ -46,7 +48,10 @@ function isWithinLimits(letters: readonly Letter[], { named }: MailboxRules): bo
   return unnamed.length <= UNNAMED_MAX && Math.max(unnamedBytes, guestBytes(letters) - unnamedBytes) <= GUESTS_BYTES_MAX;
 }
 
-/** Returns what a node keeps after `letter` has arrived. A guest never displaces another, but the opener's new rules can. */
+/**
+ * Returns the letters that a storage node keeps after `letter` has arrived.
+ * A guest's letter that does not fit is dropped, and never evicts another guest. New rules from the opener can evict guests.
+ */
 export function withLetter(held: readonly Letter[], letter: Letter): readonly Letter[] {
   const newest = newestLetters([...held, letter]);
   const rules = rulesIn(newest);
@@ -57,7 +62,7 @@ export function withLetter(held: readonly Letter[], letter: Letter): readonly Le
   return kept;
 }
 
-/** Returns 16 bytes that change with each letter. */
+/** Returns a 16-byte checksum of the letters, which shows whether the mailbox has changed. */
 export function stateOf(letters: readonly Letter[]): Hex {
   const signatures = letters.map(({ signature }) => signature).sort();
   return toHex(sha256(utf8(signatures.join())).subarray(0, 16));

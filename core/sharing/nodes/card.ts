@@ -1,6 +1,7 @@
 /**
- * A node's card holds the public keys and addresses of all its roles. The node's address, `URL#fingerprint`, pins the card.
- * The node's authority signs the card, so nobody can present other validators or storage nodes in that company's name.
+ * A node is one company's set of services: an authority, validators and storage nodes. Its card lists the public keys and addresses of all
+ * these services. Operators exchange the node's address, `URL#fingerprint`, whose fingerprint is a hash of the card. The node's authority
+ * signs the card, so nobody can present other validators or storage nodes in that company's name.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -23,7 +24,10 @@ const contentSchema = z.object({
   url: networkNode.shape.url,
   authority: authorityCard,
   operatorAccount: hexOfLength(20),
-  /** The storage nodes and validators suffice for every layout. A layout uses the first ones. */
+  /**
+   * A card lists enough storage nodes and validators for a network of any size.
+   * A network that needs fewer uses the first ones (see layout.ts).
+   */
   storage: z
     .array(marketProxy.omit({ index: true }))
     .min(nodeStorageMax)
@@ -73,7 +77,10 @@ function isSigned(card: NodeCard): boolean {
   return verifyRequestSignature(fromHex(card.authority.requestKey), signedBytes(card), fromHex(card.signature));
 }
 
-/** Approvers see only the node's URL, so the card must name no other host. */
+/**
+ * Whether all services of the card are on the node's host.
+ * The operators who approve a node see only its URL, so the card must not name another host.
+ */
 function isAtOnePlace({ url, authority, storage, validators }: CardContent): boolean {
   const urls = nodeUrls(url);
   const { hostname } = new URL(url);

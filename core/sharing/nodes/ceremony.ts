@@ -1,4 +1,9 @@
-/** The messages and rules of a ceremony among nodes (docs/spec/proving.md, "A ceremony among nodes"). */
+/**
+ * In a ceremony, the companies that run a network make new proving keys together, so that none of them alone can forge proofs.
+ * Each company's node contributes in up to two phases, and recognises its contributions by their codes (short hashes).
+ * This file has the messages between the nodes, the checks that every node has contributed, and the progress texts (docs/spec/proving.md,
+ * "A ceremony among nodes").
+ */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
@@ -21,21 +26,30 @@ import { hexOfLength } from '../enrolment.ts';
 import { planProgressSchema } from './plan-progress.ts';
 
 export const OWN_CODES_MAX = 128;
-/** A command prints a line for each change of the progress. */
+/** Progress is rounded down to this many percent, because the command line prints a line whenever the text changes. */
 const PERCENT_STEP = 5;
 
 export const ownCodeSchema = contributorSchema.omit({ name: true });
 export type OwnCode = z.infer<typeof ownCodeSchema>;
 
-/** `POST /v3/ceremony/plan`, signed by the operator. `powers` is a public file. */
+/**
+ * The body of `POST /v3/ceremony/plan`, with which an operator proposes a ceremony.
+ * `powers` is a public Powers of Tau file that replaces phase 1.
+ */
 export const ceremonyRequestSchema = z.strictObject({ powers: ceremonyFile.nullable(), again: z.boolean(), isUploaded: z.boolean() });
 export type CeremonyRequest = z.infer<typeof ceremonyRequestSchema>;
-/** A `token` asks for the upload of the file. Otherwise `progress` is null if these companies have held their ceremony. */
+/**
+ * The response to a proposal. If `token` is set, the operator must upload the public file first.
+ * Otherwise a null `progress` means that these companies have already held their ceremony.
+ */
 export const ceremonyResponseSchema = z.object({ progress: planProgressSchema.nullable(), token: hexOfLength(32).optional() });
 export type CeremonyResponse = z.infer<typeof ceremonyResponseSchema>;
 export const givenUpSchema = z.object({ wasOpen: z.boolean() });
 
-/** `POST /v3/ceremony/report`, signed by an authority. `plan` is null for a ceremony that an operator began without one. */
+/**
+ * The body of `POST /v3/ceremony/report`, with which an authority asks another for its state.
+ * `plan` is the id of the proposal, or null if an operator began the ceremony without one.
+ */
 export const reportRequestSchema = z.object({ plan: hexOfLength(32).nullable(), isInvited: z.boolean() });
 export type ReportRequest = z.infer<typeof reportRequestSchema>;
 export const reportSchema = z.object({
@@ -55,7 +69,7 @@ export type Report = z.infer<typeof reportSchema>;
 export interface NodeState {
   readonly name: string;
   readonly account: Hex;
-  /** The last report. It stays while the node does not answer. */
+  /** The node's last report. It is kept while the node is unreachable. */
   readonly report?: Report | undefined;
   readonly failure?: Sentence | undefined;
   readonly isTooOld?: boolean;
@@ -67,12 +81,15 @@ export function listsCode({ contributors }: Contributions, phase: 1 | 2, codes: 
   return contributors.some((entry) => entry.phase === phase && codes.some((own) => own.phase === phase && own.code === entry.code));
 }
 
-/** Whether a finished phase 1 is a public file, or lists one of the codes. */
+/** Whether a node can trust the finished phase 1, because it is a public file or includes one of the node's own `codes`. */
 export function trustsPowers(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
   return usesPublicFile(ceremony) || listsCode(ceremony, 1, codes);
 }
 
-/** Whether the keys list a node's contribution to each phase that needs one. Only the full check shows that the list is true. */
+/**
+ * Whether the ceremony lists a node's contribution to each phase that needs one. This only reads the list.
+ * The full cryptographic check must show that the list is true.
+ */
 export function listsNode(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
   return trustsPowers(ceremony, codes) && listsCode(ceremony, 2, codes);
 }
@@ -98,7 +115,7 @@ export function ceremonyStep(host: NodeState, nodes: readonly NodeState[]): Sent
   return computations.length === 0 ? stageOf(host, nodes) : listed([stageOf(host, nodes), ...computations], ' ');
 }
 
-/** The last report of a silent node says nothing about its present work. */
+/** Describes what a node is computing. Returns nothing for an unreachable node, because its last report may be out of date. */
 function computationOf({ name, report, failure }: NodeState): Sentence[] {
   if (!report?.progress || failure !== undefined) return [];
   const { step, fraction } = report.progress;

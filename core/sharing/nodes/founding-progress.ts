@@ -1,4 +1,7 @@
-/** What the first founder's authority reports to its operator. */
+/**
+ * Several companies can found a network together. The first founder's authority (its key service) runs the founding, and reports the
+ * progress to its operator. This file defines those reports, and the text for each stage.
+ */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

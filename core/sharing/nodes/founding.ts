@@ -1,4 +1,8 @@
-/** The plan by which nodes found a network, and the messages that carry it (docs/spec/formats-authorities.md). */
+/**
+ * Several companies can found a network together.
+ * They approve one plan, which holds the network's settings and each founder's card (the signed list of its services' addresses and keys).
+ * This file defines that plan and its HTTP bodies, and checks that the founders do not conflict (docs/spec/formats-authorities.md).
+ */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { nameSkeleton } from '../../base/names.ts';
@@ -13,7 +17,7 @@ const version = z.literal(3);
 
 const settingsSchema = z.strictObject({
   name: authorityCard.shape.name,
-  /** The first founder comes first. */
+  /** The cards of all founders, beginning with the one that proposes the founding. */
   cards: z.array(nodeCardSchema).min(2).max(authoritiesMax),
   circuits: networkCircuitsSchema,
 });
@@ -44,6 +48,7 @@ export function requireFittingFounders(cards: readonly NodeCard[]): void {
     throw planInvalid(say`The node of ${local.authority.name} has no host name, so other machines cannot reach it.`);
 }
 
+/** Returns the name, addresses and keys of a card, none of which may appear on another founder's card. */
 function marksOf({ url, authority, operatorAccount, storage, validators }: NodeCard): string[] {
   return [
     `name ${nameSkeleton(authority.name)}`,

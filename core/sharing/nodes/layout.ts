@@ -1,4 +1,8 @@
-/** Decides which validators and storage nodes each company runs (docs/spec/nodes.md). A company's first ones are always used first. */
+/**
+ * Decides how many validators and storage nodes each company of a network runs, and how the validators form the groups that the consensus
+ * protocol needs. This arrangement is called the layout (docs/spec/nodes.md).
+ * A company can have more keys than the layout needs, and the layout always uses the first ones.
+ */
 import { assert } from '../../base/assert.ts';
 import { groupMembersMin, groupsMin } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -7,7 +11,10 @@ import { type Sentence, say } from '../../base/sentence.ts';
 export const nodeValidatorsMax = 6;
 export const nodeStorageMax = 2;
 
-/** An offer then needs three storage nodes, and stays safe if two of them lie. */
+/**
+ * The number of storage nodes that must work together for a delivery.
+ * An offer then needs three storage nodes, and stays safe if two of them lie.
+ */
 const STORAGE_THRESHOLD = 2;
 
 export function validatorsEach(companies: number): number {
@@ -34,7 +41,10 @@ export function storageLayout<Storage>(companies: readonly (readonly Storage[])[
   return { nodes: [...first, ...second], threshold: STORAGE_THRESHOLD };
 }
 
-/** Says what one company can do to the others. From four companies on, the network withstands any single one. */
+/**
+ * Returns the warnings about what one failed or dishonest company can do to a network of this size.
+ * From four companies on there are none, because the network withstands any single one.
+ */
 export function layoutLimits(companies: number): Sentence[] {
   if (companies >= groupsMin) return [];
   if (companies === 1) return [say`One company runs this network. If it loses its node and its backup, the network is lost.`];

@@ -1,4 +1,7 @@
-/** Gives a company's services another address and root certificate in the network file. No key, share or contract changes. */
+/**
+ * Updates the network file, which lists a network's services, when a company's node moves to a new address or gets a new root certificate.
+ * The entries of the node's authority, storage nodes and chain endpoint change together. Keys, key shares and contracts stay the same.
+ */
 import { isSameIssuer } from '../network-certificates.ts';
 import type { NetworkContent, NetworkNode } from '../network-file.ts';
 import { nodeUrls } from './urls.ts';
@@ -7,8 +10,8 @@ type Content = Extract<NetworkContent, { version: 2 }>;
 type Place = Pick<NetworkNode, 'url' | 'authority'>;
 
 /**
- * Returns the content with all listed services of `node` at its address. Older markets change too, so their offers stay buyable.
- * A node that is not listed yet is added, with its chain endpoint. The serial number stays.
+ * Returns the network file's content with all services of `node` at the node's address. Older markets are updated too, so that their offers
+ * can still be bought. A node that is not listed yet is added, with its chain endpoint. The serial number is not changed.
  */
 export function movedContent(content: Content, node: NetworkNode): Content {
   const urls = nodeUrls(node.url);
@@ -32,7 +35,7 @@ export function movedContent(content: Content, node: NetworkNode): Content {
     moved.authorities = { ...authorities, members: replaced(authorities.members, card, placed(card, urls.authority, node)) };
     if (content.pkg.url === card.url) moved.pkg = { ...content.pkg, url: urls.authority };
   }
-  // Released members trust only the network's own root for chain endpoints, so it follows the node that has it.
+  // If this node's root certificate was also the network's, update both. Older releases trust only the network's root for chain endpoints.
   if (former !== undefined && node.authority !== undefined && isSameIssuer(former.authority, content.authority))
     moved.authority = node.authority;
   return moved;
@@ -43,7 +46,7 @@ function placed<Service extends Place>(service: Service, url: string, { authorit
   return { ...kept, url, ...(authority && { authority }) };
 }
 
-/** Puts `next` in the place of `former`, or at the end. */
+/** Replaces `former` with `next`, or appends `next` if the list lacks `former`. */
 function replaced<Item>(items: readonly Item[], former: Item | undefined, next: Item): Item[] {
   return [...new Set([...items.map((item) => (item === former ? next : item)), next])];
 }

@@ -1,6 +1,9 @@
 /**
- * Checks a plan, and derives all that it changes. The description, the driver and the signing policy all use this one result.
- * The keys of a company without a card in the plan come from the state at the start, so a proposer cannot exchange them.
+ * A plan is a proposal to add, move or remove the companies' nodes in a network.
+ * It holds the network's state at the start, and a card (the signed addresses and keys) for each new or changed node.
+ * This file validates a plan, and computes all its effects on the network file, the validators, the market and the authorities.
+ * The text that operators approve, the code that runs the plan, and the check before each signature all use this one result.
+ * The keys of a company without a card come from the state at the start, so the proposer cannot exchange them.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { bareHost, hostAndPort } from '../../base/hosts.ts';
@@ -36,15 +39,15 @@ export interface PlanEffects {
   readonly plan: Plan;
   /** The network file at the start. */
   readonly start: SharedContent;
-  /** The file that lists the plan's cards. */
+  /** The intermediate network file, in which the new and changed nodes are listed, and the leaving ones are still present. */
   readonly listed: SharedContent;
-  /** The accounts that get one coin. */
+  /** The joining companies' accounts, each of which gets one coin for its transaction fees. */
   readonly payees: readonly Hex[];
-  /** The validators after each order. */
+  /** The validators change one step at a time. This is their list after each step. */
   readonly validatorLists: readonly ValidatorList[];
-  /** The market to deploy. It has no address yet. */
+  /** The market contract to deploy if the storage nodes change. It has no address yet. */
   readonly market: TradeMarket | null;
-  /** The file with that market, and without the leaving nodes. */
+  /** The network file with the new market, and without the leaving nodes. */
   readonly settled: SharedContent;
   /** The authorities at the end. */
   readonly authorities: readonly AuthorityCard[];
@@ -66,7 +69,7 @@ export function sharedContentOf(file: string): SharedContent {
   return (JSON.parse(file) as { network: SharedContent }).network;
 }
 
-/** @throws AppError `PLAN_INVALID`, `CHANGE_INVALID`, `NETWORK_FILE_*` */
+/** Validates a plan, and returns its effects. @throws AppError `PLAN_INVALID`, `CHANGE_INVALID`, `NETWORK_FILE_*` */
 export function effectsOf(plan: Plan): PlanEffects {
   const start = sharedContentOf(plan.start.file);
   requireKnownCompanies(plan, start);
@@ -108,7 +111,10 @@ export function isOfLoneCompany({ cards, leaving }: Pick<Plan, 'cards' | 'leavin
   return others.length === 0 && leaving.length === 0 && cards.length === 1 && cards[0]?.authority.account === company?.account;
 }
 
-/** A lone company keeps its validators and its market. They only get the card's address. */
+/**
+ * Returns the effects for a network of one company.
+ * It keeps its validators and its market, and its services only move to the card's address.
+ */
 function loneEffects(plan: Plan, start: SharedContent): PlanEffects {
   const card = plan.cards[0] as NodeCard;
   const present = plan.start.validators;
@@ -134,7 +140,10 @@ export function listedAlone(content: SharedContent, card: NodeCard): SharedConte
   return { ...listed, chain: { ...listed.chain, rpcUrls } };
 }
 
-/** A ceremony keeps the layout. Its market is not known before its end. */
+/**
+ * Returns the effects of a plan that only holds a ceremony for new proving keys.
+ * No node changes, and the new market is unknown until the ceremony ends.
+ */
 function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   if (start.nodes === undefined) throw planInvalid(say`This network does not consist of the nodes of several companies.`);
   if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares) throw planInvalid(say`A ceremony cannot change the nodes.`);
@@ -143,9 +152,11 @@ function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   return { plan, start, listed: start, payees: [], validatorLists: [], market: null, settled: start, authorities, changesShares: false };
 }
 
-/** Whether members of a release without nodes lose the last chain endpoint that they can verify. */
+/**
+ * Whether the plan removes the last chain endpoint that older releases can verify. Those releases do not know the nodes' own certificates.
+ */
 export function locksOutOlderMembers({ start, settled, authorities }: PlanEffects): boolean {
-  // A closed network has no such members.
+  // A closed network already requires a newer release, so nobody is locked out.
   if (start.closed) return false;
   const before = unpinnedEndpoints(start);
   const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
@@ -176,7 +187,8 @@ function withCard(content: SharedContent, card: NodeCard): SharedContent {
   const known = withAccount(content.authorities.members, account);
   if (known !== undefined && (known.requestKey !== requestKey || known.messageKey !== messageKey))
     throw planInvalid(say`The node at ${card.url} does not have the keys of ${known.name}.`);
-  // A sole authority has the network's name, so its company may choose another.
+  // A known company keeps its name.
+  // The exception is a network's only authority, which was named after the network and may now choose its own name.
   const { name } = known === undefined || content.authorities.members.length === 1 ? card.authority : known;
   const moved = movedContent(content, { ...networkNodeOf(card), name }) as SharedContent;
   const members = moved.authorities.members.map((member) => (member.account === account ? { ...member, name } : member));
@@ -214,7 +226,7 @@ function stepsBetween(present: ValidatorList, target: ValidatorList): ValidatorL
   throw planInvalid(say`This change of the validators is not possible: ${fault}.`);
 }
 
-/** Returns null if the newest market has the right storage nodes. */
+/** Returns the market to deploy for these companies' storage nodes, or null if the newest market already has exactly those. */
 function nextMarket(markets: readonly TradeMarket[], companies: readonly Company[]): TradeMarket | null {
   const newest = markets.at(-1) as TradeMarket;
   const isInUse = (key: Hex) => newest.proxies.some(({ signingKey }) => signingKey === key);
@@ -240,7 +252,10 @@ function nextMarket(markets: readonly TradeMarket[], companies: readonly Company
   return { ...newest, address: noContract, threshold, proxies };
 }
 
-/** An endpoint that belongs to no node stays, unless the last company leaves its host. */
+/**
+ * Returns the chain endpoints after the plan. A node's endpoint is removed with the node.
+ * Any other endpoint is removed only when the last company leaves its host.
+ */
 function remainingEndpoints(start: SharedContent, listed: SharedContent, nodes: readonly NetworkNode[]): string[] {
   const serves = (list: readonly NetworkNode[], endpoint: string) => list.some(({ url }) => nodeUrls(url).chain === endpoint);
   const hosts = (list: readonly { url: string }[], endpoint: string) => list.some(({ url }) => hostOf(url) === hostOf(endpoint));

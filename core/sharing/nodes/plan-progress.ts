@@ -1,4 +1,7 @@
-/** What an operator sees of a plan. */
+/**
+ * A plan is a proposed change to a network's nodes, such as adding a company, and runs once enough companies have approved it.
+ * This file defines the progress report that an operator sees for a plan.
+ */
 import { z } from 'zod';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
@@ -12,7 +15,7 @@ export const planProgressSchema = z.object({
   words: text,
   isCeremony: z.boolean().optional(),
   state: z.enum(['approvals', 'running', 'done', 'dropped']),
-  /** The companies whose approval would bring the plan nearer. */
+  /** The companies that can give the approvals that are still missing. */
   missing: z.array(z.string().max(networkNameMax)).max(2 * authoritiesMax),
   step: text.nullable(),
   /** Why the plan does not advance at the moment. */

@@ -1,6 +1,8 @@
 /**
- * Finds a plan's next step from the network's verified state alone, so that any authority can resume the plan.
- * The authorities change last. The majority that approved the plan can therefore sign all its steps.
+ * A plan is a change to a network's nodes, such as adding a company, which the companies approve once.
+ * This file finds a plan's next step: list the new nodes, pay them coins for fees, change the validators, publish the settled network file,
+ * or change the authorities. The step follows from the network's verified state alone, so any company's authority can resume the plan.
+ * The authorities change last, so the majority that approved the plan can sign all its steps.
  */
 import canonicalize from 'canonicalize';
 import type { Hex } from '../../base/bytes.ts';
@@ -14,9 +16,9 @@ import type { Consents, NetworkState } from './plan.ts';
 import { type PlanEffects, type SharedContent, sharedContentOf, withAccount } from './plan-effects.ts';
 
 export interface PlanState extends NetworkState {
-  /** The block before the current epoch. */
+  /** The last block before the current validators took over. */
   readonly checkpoint: Checkpoint;
-  /** The plan's payees that have their coin. */
+  /** The joining companies' accounts that have already received their coin. */
   readonly paid: readonly Hex[];
 }
 
@@ -38,7 +40,10 @@ const ceremony = { kind: 'ceremony' } as const;
 const done = { kind: 'done' } as const;
 const overtaken = { kind: 'overtaken' } as const;
 
-/** Returns `overtaken` if another change has led the network off the plan's way. The approval does not cover undoing that change. */
+/**
+ * Returns the plan's next step, or `done`. Returns `overtaken` if another change has put the network into a state that the plan does not
+ * expect, because the approval does not cover undoing that change.
+ */
 export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typeof ceremony | typeof done | typeof overtaken {
   const { plan, start, listed, settled, validatorLists, changesShares } = effects;
   const present = sharedContentOf(state.file);
@@ -74,7 +79,10 @@ export function isFinalFile(effects: PlanEffects, file: string): boolean {
   return layoutOf(effects, sharedContentOf(file)) === layoutOf(effects, withList(effects.settled, effects.authorities));
 }
 
-/** New members recognise a network file by its signer. A leaving company may therefore sign the last file only if no company stays. */
+/**
+ * Whether the authority with `key` may sign the plan's last network file.
+ * New members recognise that file by its signer, so a leaving company may sign it only if no company stays.
+ */
 export function maySignFinalFile({ plan, start }: PlanEffects, key: Hex): boolean {
   const staying = start.authorities.members.filter(({ account }) => !plan.leaving.includes(account));
   return staying.length === 0 || staying.some(({ requestKey }) => requestKey === key);
@@ -94,8 +102,8 @@ export function approversOf({ listed, authorities }: PlanEffects): AuthorityCard
 
 /**
  * Returns how many approvals are missing, and who can give them. A plan needs a majority of the present authorities.
- * It also needs each company whose card it holds, because only that company knows whether the card is current.
- * A ceremony needs all companies.
+ * It also needs each company whose card (addresses and keys) it holds, because only that company knows whether the card is current.
+ * A ceremony for new proving keys needs all companies.
  */
 export function missingApprovals(effects: PlanEffects, consents: Consents): { count: number; companies: AuthorityCard[] } {
   const present = effects.listed.authorities.members;
@@ -107,7 +115,10 @@ export function missingApprovals(effects: PlanEffects, consents: Consents): { co
   return { count: required.length + further, companies: further > 0 ? undecided : required };
 }
 
-/** Returns what a plan fixes of a network file. Rates and checkpoints may change beside the plan. */
+/**
+ * Returns the parts of a network file that a plan determines, as a text for comparison.
+ * Exchange rates and checkpoints are left out, because they may change independently of the plan.
+ */
 function layoutOf({ start }: PlanEffects, content: SharedContent): string | undefined {
   const hasNewMarket = content.contracts.markets.length > start.contracts.markets.length;
   return canonicalize({ ...(hasNewMarket ? withMarketAt(content, noContract) : content), serial: 0, rates: null, checkpoint: null });

@@ -1,4 +1,8 @@
-/** Describes a plan for the operators. The text compares the start with the end, and must name every effect. */
+/**
+ * A plan is a proposed change to a network's nodes, such as adding a company.
+ * This file writes the description that each company's operator reads before approving, and the progress text for each step.
+ * The description compares the network before and after the plan. It must name every effect, because one approval covers all steps.
+ */
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -39,7 +43,8 @@ export function planWords(effects: PlanEffects): Sentence {
   const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
   const witnesses = [...new Set([proposer, ...owners])].join(', ');
   words.push(say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`);
-  // A joining company has not verified the start, so the proposer could have put its own keys under the others' names.
+  // A joining company must call the other companies too.
+  // It has not verified the network's current state, so the proposer could have put its own keys under their names.
   const others = authorities.map(({ name }) => name).filter((name) => name !== proposer && !owners.includes(name));
   if (payees.length > 0 && others.length > 0) words.push(say`If your company is joining, also call these: ${others.join(', ')}.`);
   return listed(words, ' ');

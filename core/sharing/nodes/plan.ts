@@ -1,6 +1,7 @@
 /**
- * A plan changes the nodes of a network with one approval from each company (docs/spec/nodes.md).
- * It holds no steps, only the state at its start and the wanted change. Each authority derives the steps itself.
+ * Each company that operates a network runs a node. A plan is a proposal to add, move or remove nodes, which a company approves only once,
+ * however many steps the change takes (docs/spec/nodes.md). This file defines plans and their HTTP bodies. A plan holds only the network's
+ * state at the start and the wanted change, and each company's authority derives the steps itself.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -36,20 +37,26 @@ export const planSchema = z.strictObject({
   version: z.literal(1),
   start: stateSchema,
   proposer: hexOfLength(20),
-  /** The nodes that join, and those with a new address or new keys. */
+  /** The signed addresses and keys of the nodes that join, move or get new keys. */
   cards,
   /** The accounts of the leaving companies. */
   leaving: z.array(hexOfLength(20)).max(2 * authoritiesMax),
-  /** True if the proposer lacks its share, for example after restoring an old backup. */
+  /**
+   * Whether the authorities must get new shares of the network's secret because the proposer lacks its own, for example after restoring an
+   * old backup.
+   */
   renewsShares: z.boolean(),
-  /** Set if the plan holds a ceremony, and changes nothing else. `nonce` gives a new id to a ceremony that is proposed again. */
+  /** Set if the plan only holds a ceremony for new proving keys. `nonce` gives a new id to a ceremony that is proposed again. */
   ceremony: z.strictObject({ powers: ceremonyFile.nullable(), nonce: hexOfLength(16) }).optional(),
   /** The deadline for approvals, in Unix seconds. */
   until: z.int().positive(),
 });
 export type Plan = z.infer<typeof planSchema>;
 
-/** A consent is an empty piece that an authority signs over the plan's id, after its operator has approved. */
+/**
+ * A consent is an authority's signature on the plan's id, which it gives after its operator has approved.
+ * It uses the format of the authorities' signed messages (pieces), with empty content.
+ */
 export const consentsSchema = z.array(pieceSchema.extend({ content: z.literal('0x') })).max(2 * authoritiesMax);
 export type Consents = z.infer<typeof consentsSchema>;
 
@@ -82,17 +89,20 @@ export function planCode(id: Hex): string {
   return inGroups(id.slice(2, 42));
 }
 
-/** Returns the last second for the steps of an approved plan. */
+/** Returns the deadline for running the steps of an approved plan, in Unix seconds. */
 export function lastSecondOf({ until }: Plan): number {
   return until + APPROVAL_SECONDS;
 }
 
-/** Returns the `support` of a plan's call. It names the plan, so that no authority shows a step as a proposal of its own. */
+/**
+ * Returns the text `support`, which accompanies a request to sign one step's contract call.
+ * It names the plan, so that no authority shows the step to its operator as a separate proposal.
+ */
 export function stepSupport(id: Hex, file = ''): string {
   return `plan ${id}\n${file}`;
 }
 
-/** Returns null if the call belongs to no plan. */
+/** Parses the text of {@link stepSupport}. Returns null if the call belongs to no plan. */
 export function readStepSupport(support: string | undefined): { id: Hex; file: string } | null {
   const [, id, file = ''] = /^plan (0x[0-9a-f]{64})\n(.*)$/s.exec(support ?? '') ?? [];
   return id === undefined ? null : { id: id as Hex, file };

@@ -1,10 +1,13 @@
-/** The paths under which a node's roles share the members' port. */
+/**
+ * A company's node serves its authority, its chain endpoint and its storage nodes on a single port.
+ * This file defines the URL path of each service, and of the node's card, which lists their public keys.
+ */
 
 export const nodePaths = {
   card: '/node',
   authority: '/authority',
   chain: '/chain',
-  /** The first storage node has no path, because released members cannot upload to a URL with one. */
+  /** The first storage node is at the root, because older releases cannot upload to a URL that has a path. */
   storage: (position: number) => (position === 0 ? '' : `/storage-${position + 1}`),
 };
 

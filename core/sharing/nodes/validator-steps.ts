@@ -1,7 +1,8 @@
 /**
- * Finds the single orders that lead from one list of validators to another (docs/spec/nodes.md).
- * Each step depends only on the two lists, so all authorities derive the same step, also after a crash.
- * Only the target's validators come in, and lists shrink last. While those validators run, a group that can vote stays able to.
+ * The chain's validators are arranged in groups, and their list can change only one step at a time, for example by replacing one validator.
+ * This file finds the steps from the present list to a target list (docs/spec/nodes.md).
+ * Each step depends only on the two lists, so all companies derive the same step, even after a crash. Only validators of the target are
+ * ever added, and the list shrinks last. So as long as the target's validators run, no group loses its ability to vote.
  */
 import { changedList, type ValidatorChange } from '../../ledger/validator-changes.ts';
 import {
@@ -27,8 +28,8 @@ interface Difference {
 }
 
 /**
- * Returns the list after each order. The order of the groups and validators in `target` does not matter.
- * Returns null if there is no way, for example if two validators must swap groups and no new one can stand in.
+ * Returns the list after each step. The order of the groups and validators in `target` does not matter. Returns null if the target cannot
+ * be reached, for example if two validators must swap groups and no new one can replace one of them temporarily.
  */
 export function validatorSteps(present: ValidatorList, target: ValidatorList): ValidatorList[] | null {
   if (validatorListFault(target) !== null) return null;
@@ -55,7 +56,8 @@ function seatChange(present: ValidatorList, target: ValidatorList): ValidatorCha
   for (const { free, misplaced } of differences) {
     if (free[0] && misplaced[0]) return { kind: 'replace', key: misplaced[0].key, by: free[0] };
   }
-  // Misplaced validators can wait for each other's seats. A stand-in frees one of them, while there still is a free validator.
+  // Misplaced validators can block each other, if each needs the other's seat.
+  // Break the cycle by replacing one of them temporarily with a validator that has no seat yet.
   const allMisplaced = differences.flatMap(({ misplaced }) => misplaced);
   for (const { wanted, misplaced } of differences) {
     const [waiting] = among(wanted, allMisplaced);
@@ -68,7 +70,10 @@ function seatChange(present: ValidatorList, target: ValidatorList): ValidatorCha
   return sizeChange(differences, target);
 }
 
-/** Changes of a whole group come last, because they need every validator of the next list. */
+/**
+ * Returns a step that removes a surplus validator, or removes or adds a group.
+ * Changes of a whole group come last, because they need every validator of the next list.
+ */
 function sizeChange(differences: readonly Difference[], target: ValidatorList): ValidatorChange | null {
   const [surplus] = differences.flatMap(({ wanted, leaving, misplaced }) => (wanted.length === 0 ? [] : [...leaving, ...misplaced]));
   if (surplus) return { kind: 'remove', key: surplus.key };

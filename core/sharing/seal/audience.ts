@@ -1,15 +1,25 @@
-/** Works out from a sealed listing who can read one of its shares. Both sides use this rule. */
+/**
+ * A sealed share is data that is encrypted end to end between its owner and confirmed partners.
+ * This file works out who can read such a share, so that owner and partner are shown the same answer.
+ * That depends on how each partner was confirmed: by comparing a code, or only by a name for which the network's authorities vouch.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { Listing } from '../listings/listing.ts';
 
 /**
- * `two`: the owner and a partner who was confirmed by code. `several`: also further such partners of the feed.
- * `vouched`: this partner was confirmed by name. `others-vouched`: a further partner was.
+ * Who can read a share.
+ * `unconfirmed`: this share's partner is not confirmed yet.
+ * `two`: the owner, and one partner who was confirmed by code.
+ * `several`: also other partners of the same feed, all confirmed by code.
+ * `vouched`: this partner was confirmed only by name.
+ * `others-vouched`: another partner was confirmed only by name.
  */
 export const audiences = ['unconfirmed', 'two', 'several', 'vouched', 'others-vouched'] as const;
 export type Audience = (typeof audiences)[number];
 
-/** `tag` is the `partnerTag` of the share's partner, or null before the confirmation. */
+/**
+ * Returns who can read a share. `tag` identifies its partner in the listing (see `partnerTag`), and is null until the partner is confirmed.
+ */
 export function audienceOf(listing: Pick<Listing, 'partners' | 'vouched'>, tag: Hex | null): Audience {
   const { partners = [], vouched = [] } = listing;
   if (tag !== null && vouched.includes(tag)) return 'vouched';

@@ -1,10 +1,17 @@
-/** Decides whether the readings of a sealed share are unsealed elsewhere (docs/spec/sealed-shares.md, "The same readings, unsealed"). */
+/**
+ * A sealed share is encrypted so that the network's operator cannot read it. That protection is lost if the owner also sends the same
+ * readings unsealed, so this file detects such overlaps. It compares footprints, which describe data by its origin, its columns and its
+ * time range (docs/spec/sealed-shares.md, "The same readings, unsealed").
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { toHex, utf8 } from '../../base/bytes.ts';
 import { type Footprint, footprintShape, overlapOf } from '../trade/overlap.ts';
 
-/** A share, feed or dataset with which readings leave a home. Its footprint's `files` include those with rows in common. */
+/**
+ * An outlet is a share, feed or dataset through which a home sends readings out.
+ * Its footprint's `files` also include other files that have rows in common with its own.
+ */
 export const outletSchema = z.strictObject({ id: z.string(), name: z.string(), isSealed: z.boolean(), footprint: footprintShape });
 export type Outlet = z.infer<typeof outletSchema>;
 
@@ -14,10 +21,13 @@ export interface Span {
   readonly untilMs: number | null;
 }
 
-/** The `reading` of every footprint that names the series of a source. */
+/** The value of the field `reading` in a footprint whose columns are the series (sensors) of a machine's source. */
 export const SERIES_READING = 'series';
 
-/** All feeds and imports of one source have the same root, and name their columns by series. An empty span matches nothing. */
+/**
+ * Returns the footprint of some series of a source within a time span. All feeds and imports of one source get the same root, and name
+ * their columns by series, so they can be compared. An empty span matches nothing.
+ */
 export function footprintOfSeries(source: string, series: Footprint['columns'], { fromMs, untilMs }: Span): Footprint {
   const period = { firstMs: fromMs, lastMs: (untilMs ?? Number.MAX_SAFE_INTEGER) - 1 };
   const columns = period.firstMs <= period.lastMs ? series : [];
@@ -34,7 +44,10 @@ const stretchSchema = z.object({
 });
 const STRETCH_MARK = 'source ';
 
-/** Returns the `reading` for the lineage of a dataset from a source. Parts and copies inherit that field, and 0.3.0 accepts it. */
+/**
+ * Encodes how a dataset was made from a source, for its footprint's field `reading`.
+ * We use that field because parts and copies of the dataset inherit it, and version 0.3.0 accepts it.
+ */
 export const readingOfStretch = (stretch: z.infer<typeof stretchSchema>): string => STRETCH_MARK + JSON.stringify(stretch);
 
 /** Returns the footprint by which a dataset is compared. `linkedFiles` have rows in common with its files. */
@@ -45,12 +58,15 @@ export function comparableFootprint(footprint: Footprint, linkedFiles: Footprint
   const stretch = stretchSchema.parse(JSON.parse(reading.slice(STRETCH_MARK.length)));
   const seriesOf = new Map(stretch.series);
   const series = columns.map((title) => (title === null ? null : (seriesOf.get(title) ?? null)));
-  // A row stands for the readings of its whole interval.
+  // The last row summarises a whole interval, so extend the span to that interval's end.
   const span = period === null ? stretch : { fromMs: period.firstMs, untilMs: period.lastMs + Math.max(1, stretch.everyMs) };
   return footprintOfSeries(stretch.source, series, span);
 }
 
-/** One file that was read in two ways counts as the same readings. A dataset whose file is unknown matches only its own parts. */
+/**
+ * Whether two footprints have readings in common. Two different imports of the same file count as overlapping.
+ * A dataset whose file is unknown matches only its own parts.
+ */
 export function haveSameReadings(left: Footprint, right: Footprint): boolean {
   const overlap = overlapOf(left, right, () => []);
   return overlap === 'yes' || (overlap === 'unknown' && left.files.length > 0 && right.files.length > 0);

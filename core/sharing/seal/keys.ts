@@ -1,6 +1,7 @@
 /**
- * The keys of a sealed share (docs/spec/sealed-shares.md). Each dataset has an inner key, which its offer carries to one partner in a box.
- * Invariant: no key here comes from an enrolment, or from anything else that the authorities can replace.
+ * A sealed share has a second, inner encryption, so that only the owner and its partners can read the data (docs/spec/sealed-shares.md).
+ * This file derives each dataset's inner key, and encrypts it for one partner. The result, called a box, travels in the offer.
+ * Invariant: no key here comes from a member's enrolment, or from anything else that the network's authorities can replace.
  */
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
@@ -18,7 +19,10 @@ export function innerKeyOf({ privateKey }: ChainAccount, datasetId: Hex): Uint8A
   return derived(privateKey, 'inner-key', datasetId);
 }
 
-/** The key for which a buyer gets the inner keys of one listing. A home that is restored from the phrase derives it again. */
+/**
+ * Derives the key pair with which a partner receives the inner keys of one listing.
+ * A home that is restored from the recovery phrase derives the same pair.
+ */
 export function partnerKeyOf({ privateKey }: ChainAccount, listingId: Hex): MessageKey {
   return messageKeyFrom(derived(privateKey, 'partner-key', listingId));
 }
@@ -27,24 +31,27 @@ const offeredSealSchema = z.object({ version: z.literal(1), box: hexOfLength(INN
 /** The field `seal` of an offer's description. */
 export type OfferedSeal = z.infer<typeof offeredSealSchema>;
 
-/** Returns null unless an offer's description says that its data is sealed. */
+/** Reads the field `seal` of an offer's JSON description. Returns null if the offer is not sealed. */
 export function sealIn(words: string): OfferedSeal | null {
   return offeredSealSchema.safeParse(Object(tryParseJson(words)).seal).data ?? null;
 }
 
 const labelOf = (offerId: bigint): BoxLabel => ({ purpose: 'inner-key', context: toBigEndian(offerId, 32) });
 
-/** @throws AppError `BOX_RECIPIENT_INVALID` */
+/** Encrypts an inner key for one partner and one offer. @throws AppError `BOX_RECIPIENT_INVALID` */
 export async function offerInnerKey(random: Random, partnerKey: Hex, offerId: bigint, innerKey: Uint8Array): Promise<OfferedSeal> {
   return { version: 1, box: toHex(await sealBox(random, fromHex(partnerKey), labelOf(offerId), innerKey)) };
 }
 
-/** Returns null unless the description has a box for this key. Anybody can make such a box, so it says nothing about the sender. */
+/**
+ * Decrypts the inner key in an offer's description. Returns null if there is no box for `partnerKey`.
+ * Anybody can make such a box, so success does not show who sent it.
+ */
 export async function openInnerKey(partnerKey: MessageKey, offerId: bigint, words: string): Promise<Uint8Array | null> {
   const seal = sealIn(words);
   if (seal === null) return null;
   return openBox(partnerKey, labelOf(offerId), fromHex(seal.box)).catch((error: unknown) => {
-    // A seal of this version comes in a box of this version.
+    // A seal of this version never comes in a newer box format, so treat such a box as invalid.
     if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
     throw error;
   });

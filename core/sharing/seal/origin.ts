@@ -1,6 +1,7 @@
 /**
- * The owner's signature inside a seal (docs/spec/sealed-shares.md). It binds the readings to one listing and period.
- * The chain cannot do that, because whoever runs its validators can forge records and offers.
+ * Sealed data is encrypted end to end between an owner and its partners. Inside that encryption, the owner signs which listing and which
+ * period the readings belong to. This file creates and checks that signed statement, the origin (docs/spec/sealed-shares.md). The chain
+ * cannot give the same guarantee, because the companies that run its validators can forge records and offers.
  */
 import { hashMessage } from 'ethers/hash';
 import { fromHex, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
@@ -16,7 +17,7 @@ const originSchema = sealPurposeSchema.extend({ signature: hexOfLength(65) });
 export interface SignedData {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
-  /** The root covers neither the time zone nor the name of the original file. */
+  /** The manifest is signed too, because the dataset's root hash covers neither the time zone nor the name of the original file. */
   readonly manifestHash: Hex;
 }
 
@@ -31,13 +32,16 @@ function digestOf(
   return hashMessage(derived(fromHex(listingIdOf(owner, listingSalt)), 'origin', datasetId, root, manifestHash, stated));
 }
 
-/** Returns the text that goes into the seal. */
+/** Signs the origin, and returns it as JSON, which is then encrypted together with the data. */
 export function signOrigin(owner: ChainAccount, purpose: SealPurpose, data: SignedData): string {
   const signature = signDigest(owner, digestOf(owner.address, purpose, data));
   return JSON.stringify({ ...sealPurposeSchema.parse(purpose), signature });
 }
 
-/** Returns null unless `owner` has signed this data. A false `owner` gives another listing, so a reader who knows the listing is safe. */
+/**
+ * Checks an origin, and returns what it states. Returns null unless `owner` has signed this data.
+ * The returned listing id is derived from `owner`, so a caller who compares it with the expected id also detects a false owner.
+ */
 export function checkOrigin(text: string, owner: Hex, data: SignedData): CheckedSeal | null {
   const origin = originSchema.safeParse(tryParseJson(text)).data;
   if (origin === undefined) return null;

@@ -1,6 +1,7 @@
 /**
- * Seals a payload with its inner key, and opens it, in constant memory (docs/spec/sealed-shares.md, "The sealed payload").
- * The result is the plaintext of the ordinary encrypted file. Its length depends only on the payload's padded length.
+ * Sealing adds a second, inner encryption to a dataset's bytes (its payload), which only the owner and its partners can remove.
+ * This file seals and opens a payload as a stream, in constant memory (docs/spec/sealed-shares.md, "The sealed payload").
+ * The result then goes through the ordinary file encryption. The payload is padded, so the sealed length reveals only its approximate size.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -11,15 +12,15 @@ import { type Aead, aeadTagBytes } from '../../crypto/aead.ts';
 import { chunkCount, FileOpener, FileSealer, fileRefused } from '../../crypto/file-stream.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 
-/** A program that knows no seals takes this for a payload of the unknown version 3. */
+/** The first bytes of a sealed payload. An older program reads them as a payload of the unknown version 3. */
 const MARK = concatBytes(utf8('VOUCHSAFEPAYLOAD'), toBigEndian(3n, 2));
 export const SEAL_SALT_BYTES = 32;
 const HEADER_BYTES = MARK.length + SEAL_SALT_BYTES;
 const CHUNK_BYTES = 64 * 1024;
-/** The origin is filled up with spaces, so its length says nothing. */
+/** The fixed size of the owner's signed statement (origin.ts). It is padded with spaces, so that its length reveals nothing. */
 const ORIGIN_BYTES = 1024;
 const LENGTH_BYTES = 8;
-/** The compressed size of a short period would show whether its machine was idle. */
+/** Small payloads are padded to this size. Otherwise the compressed size of a short period would show whether the machine was idle. */
 const PADDED_BYTES_MIN = 8 * 1024;
 
 /** A payload as a stream. The stream may overwrite a piece when the next one is requested. */
@@ -28,7 +29,7 @@ export interface PayloadStream {
   readonly pieces: AsyncIterable<Uint8Array>;
 }
 
-/** Padmé (Nikitin et al., PETS 2019) adds at most 6.25 % to these lengths. */
+/** Returns the length after padding with the scheme Padmé (Nikitin et al., PETS 2019). Above the minimum size, it adds at most 6.25 %. */
 function paddedLength(payloadBytes: number): number {
   const length = Math.max(PADDED_BYTES_MIN, ORIGIN_BYTES + LENGTH_BYTES + payloadBytes);
   const exponent = length.toString(2).length - 1;
@@ -46,19 +47,22 @@ export function beginsSealed(first: Uint8Array): boolean {
   return equalBytes(first.subarray(0, MARK.length), MARK);
 }
 
-/** An inner key never changes, so each attempt to seal draws a salt. No nonce is then used twice with one key. */
+/**
+ * Derives the key for the chunks. A dataset's inner key never changes, so each attempt to seal uses a new salt.
+ * No nonce is then used twice with one key.
+ */
 const chunkKey = (innerKey: Uint8Array, salt: Uint8Array) => hkdf(sha256, innerKey, salt, utf8('vouchsafe:1:seal'), 32);
 
 export interface Sealing {
   readonly innerKey: Uint8Array;
-  /** New for each call. */
+  /** Must be new for each call of {@link sealPayload}. */
   readonly salt: Uint8Array;
   /** The text of `signOrigin`, and the address that has signed it. */
   readonly origin: string;
   readonly owner: Hex;
 }
 
-/** Yields {@link sealedLength} bytes. A piece is overwritten when the next one is requested. */
+/** Pads and encrypts a payload, and yields {@link sealedLength} bytes in all. Each piece is overwritten when the next one is requested. */
 export async function* sealPayload(aead: Aead, { innerKey, salt, origin }: Sealing, payload: PayloadStream): AsyncGenerator<Uint8Array> {
   const start = concatBytes(utf8(origin.padEnd(ORIGIN_BYTES)), toBigEndian(BigInt(payload.bytes), LENGTH_BYTES));
   assert(salt.length === SEAL_SALT_BYTES && start.length === ORIGIN_BYTES + LENGTH_BYTES, 'the salt and the origin must fit');
@@ -89,8 +93,9 @@ export async function* sealPayload(aead: Aead, { innerKey, salt, origin }: Seali
 }
 
 /**
- * Opens the start of a sealed payload. The rest is authenticated chunk by chunk, while the caller reads it.
- * The pieces of `sealed` must stay as they are. @throws AppError `FILE_*` for a wrong key or a changed byte; MalformedTable
+ * Decrypts the start of a sealed payload, and returns the rest as a stream, which is authenticated chunk by chunk while the caller reads
+ * it. The stream `sealed` must not overwrite pieces that it has yielded.
+ * @throws AppError `FILE_*` for a wrong key or a changed byte; MalformedTable
  */
 export async function openPayload(aead: Aead, innerKey: Uint8Array, sealed: PayloadStream): Promise<PayloadStream & { origin: string }> {
   const content = new ByteSource(openChunks(aead, innerKey, sealed), truncated);

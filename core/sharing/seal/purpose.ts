@@ -1,12 +1,16 @@
-/** Says for which listing and period a dataset is sealed. A sealed dataset is offered for nothing else (docs/spec/sealed-shares.md). */
+/**
+ * A sealed dataset is encrypted end to end for the partners of one listing.
+ * Its purpose names that listing and, for a feed, the period, and the dataset is never offered for anything else.
+ * This file defines the purpose, and compares it with what a reader expects (docs/spec/sealed-shares.md).
+ */
 import { z } from 'zod';
 import { hexOfLength } from '../enrolment.ts';
 import { outliersField } from '../trade/stated-outliers.ts';
 
-/** Why data fails the check of its origin. Stored purchases hold this text. */
+/** The reason that is given if the owner has not signed the data for the expected purpose. Stored purchases contain this exact text. */
 export const NOT_SEALED = 'the owner has not sealed this data for this share and period';
 
-/** `period` is null for the listing of a dataset. */
+/** `period` is null if the listing is for a single dataset, and not for a feed. */
 export const sealedForSchema = z.object({ listingId: hexOfLength(32), period: z.int().min(0).nullable() });
 export type SealedFor = z.infer<typeof sealedForSchema>;
 

@@ -1,10 +1,17 @@
-/** Tells the judges which sales they must pay unseen (docs/spec/sealed-shares.md, "The judges"). */
+/**
+ * If a buyer does not confirm a sale, the network's judges normally decrypt and check the data.
+ * They cannot do that for a sealed sale, whose data only the owner and its partners can read, so they pay the owner without a check.
+ * This file decides which sales count as sealed (docs/spec/sealed-shares.md, "The judges").
+ */
 import { PRICE_MIN_WEI } from '../../base/coins.ts';
 import { orderIn } from '../listings/order.ts';
 import type { TradeOffer, TradeReader } from '../trade/market.ts';
 import { sealIn } from './keys.ts';
 
-/** Both sides must have asked for the seal, and the price must be the least. Otherwise an owner could evade the check of a real sale. */
+/**
+ * A trade is sealed only if both the request and the offer say so, and its price is the market's minimum.
+ * Otherwise an owner could evade the check of a paid sale.
+ */
 export function isSealedTrade(price: bigint, requestDescription: string, offerDescription: string): boolean {
   return price === PRICE_MIN_WEI && orderIn(requestDescription)?.share?.seal !== undefined && sealIn(offerDescription) !== null;
 }

@@ -1,4 +1,7 @@
-/** Finds the name and the unit that a buyer's request gives to each column of the bought table. */
+/**
+ * A buyer's request asks for columns by its own names and units, which can differ from those in the owner's table.
+ * This file maps the columns of a bought table to the requested names and units.
+ */
 import type { AskedColumn } from '../../dataset/table/export-plan.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Column } from '../../dataset/table/table.ts';
@@ -6,7 +9,7 @@ import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 
-/** A request, and the position of the offered column for each of its slots. */
+/** A request, and for each column that it asks for (a slot), the position of the matching column in the owner's table. */
 export interface Offered {
   readonly requirement: Requirement;
   readonly positions: readonly number[];

@@ -1,6 +1,7 @@
 /**
- * Signed entries of the catalogue (docs/spec/catalogue.md). An entry holds a listing, which is the description of one dataset.
- * Invariant: if a dataset has several entries, the entry with the highest serial number replaces the others.
+ * The catalogue lets buyers browse descriptions of datasets. Owners sign its entries, and the storage nodes (proxies) keep them.
+ * This file defines, signs and checks an entry, which holds the listing (the description) of one dataset (docs/spec/catalogue.md).
+ * Invariant: if a dataset has several entries, the one with the highest serial number replaces the others.
  * To remove a listing, the owner signs a new, empty entry. Replaying the old entry therefore cannot bring the listing back.
  */
 

@@ -1,4 +1,7 @@
-/** The HTTP bodies with which an owner has a dataset deleted at a proxy. */
+/**
+ * The HTTP bodies with which an owner asks a storage node (proxy) to delete a dataset. The request carries a mark, which is the owner's
+ * signature on the deletion. The storage node keeps that mark, so that a restored home can learn of the deletion.
+ */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -24,8 +27,8 @@ export const deletionResponseSchema = z.object({ version, keptUntil: z.int().min
 export const deletionMarkSchema = z.object({ version, mark: hexOfLength(64).nullable() });
 
 /**
- * Returns the owner's signature on the deletion. It is the same each time, so a restored home recognises its own order.
- * A proxy cannot make it up, and therefore cannot make a restored home delete a dataset.
+ * Signs the deletion of a dataset. The signature is deterministic, so a restored home recognises its own request.
+ * A proxy cannot forge it, and therefore cannot trick a restored home into deleting a dataset.
  */
 export function deletionMark({ requestKey }: PseudonymKeys, chainId: number, datasetId: Hex): Hex {
   return toHex(signWithRequestKey(requestKey, markStatement(chainId, datasetId)));

@@ -1,11 +1,14 @@
-/** Pays the market from an account's balance there, and sends only the rest as coins. */
+/**
+ * The market contract keeps a balance for each account, for example from earnings and refunds.
+ * When a member pays a price or a deposit, this helper uses that balance first, and attaches only the missing coins to the transaction.
+ */
 import { isAppError } from '../../base/app-error.ts';
 
 const RETRIES_MAX = 8;
 
 /**
- * Calls `send` with the coins that the balance lacks. A withdrawal can use the balance while the transaction waits for its turn.
- * The market then refuses the transaction, so nothing is paid, and it is made again from the new balance.
+ * Pays `wei` by calling `send` with the amount that the balance does not cover. A withdrawal can empty the balance while the transaction is
+ * queued. The market then refuses the transaction without taking anything, and we retry with the new balance.
  */
 export async function fromBalance<Sent>(
   wei: bigint,

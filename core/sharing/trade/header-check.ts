@@ -1,4 +1,8 @@
-/** Checks a header against a dataset's record on the chain. Proxies, buyers and the judge all use this check. */
+/**
+ * A dataset's header is a small ciphertext that holds the key to its encrypted file, and comes with a context of public details, such as
+ * the owner and the length. This file checks both against the dataset's record on the chain.
+ * Storage nodes, buyers and the judges of a dispute all use this check.
+ */
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -25,7 +29,7 @@ export type HeaderReading =
   | { readonly kind: 'recorded'; readonly header: Header; readonly context: SourceContext }
   | { readonly kind: 'other' | 'misleading'; readonly reason: Sentence };
 
-/** Returns the identity under which a dataset is encrypted. */
+/** Returns the identity under which a dataset is encrypted. In identity-based encryption, this text serves as the public key. */
 export function identityOfDataset(
   { chainId, dataRecords }: RecordPlace,
   { owner, datasetId, holder = dataRecords }: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>,

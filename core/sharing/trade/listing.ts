@@ -1,4 +1,7 @@
-/** A dataset's description in the catalogue. The description contains no readings, and no statistics about their values. */
+/**
+ * The schema of a dataset's description in the catalogue, which buyers browse: its title, columns, size and keywords.
+ * The description contains no readings, and no statistics about their values.
+ */
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS } from '../../dataset/table/constants.ts';
 import { extentShape } from '../../dataset/table/extent.ts';

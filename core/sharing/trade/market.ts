@@ -1,6 +1,6 @@
 /**
- * The types of the version 2 market (contracts/interfaces/ITradeMarket.sol), and the port for reading that market.
- * Amounts are in wei, and times are in Unix seconds.
+ * The market is the smart contract that holds requests, offers and their money (contracts/interfaces/ITradeMarket.sol).
+ * This file has the types of its version 2, and the interface for reading it. Amounts are in wei, and times are in Unix seconds.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -97,10 +97,10 @@ export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
   return price / 10n;
 }
 
-/** How long the buyer can still fetch the data from the proxies after the owner was paid. */
+/** How long the buyer can still fetch the data from the storage nodes after the owner was paid. */
 export const KEPT_SECONDS = 30n * 24n * 3600n;
 
-/** Returns whether the PKG and the proxies may currently help the buyer to decrypt the offer's data. */
+/** Returns whether the key service (PKG) and the storage nodes may currently help the buyer to decrypt the offer's data. */
 export function isServed({ state, dueAt }: Pick<TradeOffer, 'state' | 'dueAt'>, now: bigint): boolean {
   return state === 'sold' || (state === 'paid' && now <= dueAt + KEPT_SECONDS);
 }

@@ -1,6 +1,7 @@
 /**
- * Combines all markets of a network into one reader (docs/operate/storage-nodes.md).
- * A network gets a new market whenever its list of proxies changes. Each existing request stays on its original market.
+ * A market is a smart contract that holds requests and offers.
+ * A network deploys a new one whenever its list of storage nodes (proxies) changes, and each existing request stays on its original market.
+ * This file declares a reader of all markets, and enforces exclusive sales across them (docs/operate/storage-nodes.md).
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
 

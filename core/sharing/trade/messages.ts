@@ -1,4 +1,8 @@
-/** HTTP bodies of version 2, and the receipts that proxies sign for the market (docs/spec/trade.md). */
+/**
+ * The HTTP bodies that a trade of protocol version 2 exchanges with the storage nodes (proxies) and the key service (PKG).
+ * This file also signs and checks receipts.
+ * A receipt is a proxy's promise to deliver an offer's data, and the market accepts an offer only with enough of them (docs/spec/trade.md).
+ */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
@@ -34,7 +38,10 @@ export const networkResponseSchema = z.object({
     .nullable(),
 });
 
-/** The body of `PUT /v2/grants/:offerId` on a proxy. It holds the encoded grant, its context, and this proxy's encrypted share. */
+/**
+ * The body of `PUT /v2/grants/:offerId` on a proxy.
+ * It holds the public part of the offer's re-encryption key (the grant), its context, and this proxy's encrypted share of that key.
+ */
 export const saleGrantSchema = z.strictObject({
   version,
   requestId: hexOfLength(32),
@@ -121,14 +128,14 @@ export function describedHash(mappingHash: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(mappingHash, 32), utf8(words))));
 }
 
-/** The response to `GET /v2/limits`: the room that a storage node has for the caller. */
+/** The response to `GET /v2/limits`: the caller's storage quota at a storage node. */
 export const nodeLimitsSchema = z.object({
   version: z.literal(tradeMessagesVersion),
   quotaBytes: z.int().min(0),
   usedBytes: z.int().min(0),
-  /** What the caller may still store. The node's total quota can make it less than the rest of the caller's. */
+  /** How much the caller may still store. If the node as a whole is nearly full, this is less than the rest of the caller's own quota. */
   freeBytes: z.int().min(0),
-  /** What a dataset costs besides the size of its file. */
+  /** The bytes that each dataset counts against the quota in addition to its file. */
   datasetOverheadBytes: z.int().min(0),
   freeListings: z.int().min(0),
   freeListingVersions: z.int().min(0),

@@ -1,7 +1,8 @@
 /**
- * Repeats what the market computes from the call that makes an offer (contracts/TradeMarket.sol).
- * The market's events contain neither the proof nor the receipts, so a later check reads them from the offer's transaction,
- * with `decodeOfferCall` of core/adapters/chain/trade-calls.ts.
+ * Lets a program verify a recorded offer again, by repeating the computations of the market contract (contracts/TradeMarket.sol): the
+ * public inputs of the offer's proof, and which storage nodes have signed a receipt (a promise to deliver).
+ * The market's events contain neither the proof nor the receipts, so callers read them from the offer's transaction, with `decodeOfferCall`
+ * in core/adapters/chain/trade-calls.ts.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { tradeBinding, tradeOfferId } from '../../proofs/conditions/identifiers.ts';
@@ -26,7 +27,7 @@ export interface OfferCall {
   readonly words: string;
 }
 
-/** The part of an offer that its event repeats. */
+/** The fields of an offer that the market's event also contains. */
 type OfferInputs = Pick<OfferCall, 'requestId' | 'datasetId'> & { readonly statement: Omit<SentStatement, 'proof'> };
 
 /** Returns the 14 public inputs of an offer's proof. The market takes `requirementHash` from the request, and `datasetRoot` from the record. */

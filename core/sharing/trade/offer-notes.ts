@@ -1,4 +1,7 @@
-/** Tells a buyer, before the purchase, where an offer's data may differ from what was measured or requested. */
+/**
+ * Writes the warnings that a buyer sees before buying an offer. They say where the data may differ from what was measured or requested:
+ * units that may mean something else, outliers that the owner's import removed, and columns that it rounded.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { isFineRounding, precisionOf, roundingNote, timeStepOf } from '../../dataset/table/rounding.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';

@@ -1,7 +1,9 @@
 /**
- * The owner's side of a trade: make the proof and the grant, collect the proxies' receipts, send the offer. The owner may then go offline.
- * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant.
- * The offer is sent only after (2t - 1) proxies have signed a receipt for that grant, where t is the market's threshold.
+ * The owner's side of a trade, as a state machine that can resume after a crash. It proves that the dataset meets the request, creates a
+ * re-encryption key for the buyer (whose public part is the grant), and gives each storage node (proxy) a share of that key. It collects
+ * the proxies' receipts, which are signed promises to deliver, and sends the offer to the market. The owner may then go offline.
+ * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant. The offer is sent only after (2t - 1) proxies
+ * have signed a receipt for that grant, where t is the number of proxies that a delivery needs.
  */
 
 import { z } from 'zod';
@@ -41,7 +43,10 @@ const facts = z.strictObject({
   /** For each column that the request asks for, the index of the matching column in the owner's dataset. */
   positions: z.array(z.int().min(0)).min(1).max(8),
   preview: previewLevel.exactOptional(),
-  /** The owner's word that the data overlaps no exclusive trade, where the home cannot tell. It ends with the draft. */
+  /**
+   * Set if the program cannot tell whether the data overlaps an exclusive trade, and the owner has confirmed that it does not.
+   * The confirmation applies only to this draft.
+   */
   acceptsOverlap: z.literal(true).exactOptional(),
   /** Set if the program answers a request for a listing. The offer then has the terms of the version that the request names. */
   listed: z
@@ -49,9 +54,15 @@ const facts = z.strictObject({
       listingId: hexOfLength(32),
       terms: hexOfLength(32).nullable(),
       delivery: deliverySchema.exactOptional(),
-      /** The owner has no exclusive trade. The search for overlaps would take longer with each delivery, and find no blocker. */
+      /**
+       * Set if the owner has no exclusive trade.
+       * The search for overlapping datasets is then skipped, because it could find no conflict, and would get slower with each delivery.
+       */
       skipsOverlaps: z.boolean().exactOptional(),
-      /** Only for a sealed listing: the partner's signed key, and what the request asked for when it was checked against the listing. */
+      /**
+       * Only for a sealed (end-to-end encrypted) listing: the partner's encryption key, and the request's conditions at the time when they
+       * were checked against the listing.
+       */
       seal: z.strictObject({ partnerKey: hexOfLength(32), requirementHash: z.string(), everyReading: z.boolean() }).exactOptional(),
     })
     .exactOptional(),
@@ -89,11 +100,16 @@ export interface SalePorts {
    * This work is needed only if the request demands a proof of every reading.
    */
   proveReadings(work: SaleWork): Promise<void>;
-  /** Uploads the offer's terms of use to the proxies. `words` is the offer's JSON description, which contains the hash of the terms. */
+  /**
+   * Uploads the offer's terms of use to the proxies. `description` is the offer's JSON description, which contains the hash of the terms.
+   */
   leaveTerms(words: string): Promise<void>;
-  /** Uploads the preview that `words` names, if any. A proxy takes a preview only after the offer's grant. */
+  /** Uploads the preview that `description` names, if any. A proxy accepts a preview only after it has the offer's grant. */
   leavePreview(words: string): Promise<void>;
-  /** Throws if the offer must not be sent any more. The network can delay the earlier steps for as long as it likes. */
+  /**
+   * Throws if the offer must not be sent any more.
+   * It is called just before sending, because the network can delay the earlier steps indefinitely.
+   */
   requireStillWanted(): Promise<void>;
 }
 

@@ -1,31 +1,38 @@
 /**
- * Decides whether two datasets of one owner overlap: whether they share a source, a column other than the time, and a moment.
- * The market knows only dataset ids, so the owner's program applies the rule for exclusive sales to datasets that overlap.
+ * Decides whether two datasets of one owner have readings in common: the same origin, a common column other than the time, and overlapping
+ * time ranges. This matters for exclusive sales.
+ * The market knows only dataset ids, so the owner's program must prevent the same readings from being sold again under another id.
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { hexOfLength } from '../enrolment.ts';
 
-/** Says which readings a dataset holds. */
+/** A footprint describes which readings a dataset holds, without their values. */
 export const footprintShape = z.strictObject({
   /** The imported or restored dataset from which the readings come. Its parts and copies have the same root. */
   root: hexOfLength(32),
   /** The SHA-256 of the imported files. The list is empty if they are unknown, as after a restore from the recovery phrase. */
   files: z.array(hexOfLength(32)).readonly(),
-  /** Identifies how the files or the source were read. Titles and times can be compared only if it is equal. Null if it is unknown. */
+  /**
+   * Identifies the import settings with which the files or the source were read, or null if they are unknown.
+   * Two footprints' titles and times can be compared only if this field is equal.
+   */
   reading: z.string().nullable(),
   /** Whether the buyer gets the file, and with it all columns. */
   hasOriginal: z.boolean(),
   /** The title that each column has in the root. Null for the time column. */
   columns: z.array(z.string().nullable()).readonly(),
-  /** The first and last moment of the readings. Null stands for all moments. */
+  /** The times of the first and the last reading. Null overlaps every time range. */
   period: z.strictObject({ firstMs: z.number(), lastMs: z.number() }).nullable(),
 });
 export type Footprint = z.infer<typeof footprintShape>;
 
 export type Overlap = 'yes' | 'no' | 'unknown';
 
-/** `linkedTo` lists the other files that are known to have rows in common with a file. */
+/**
+ * Returns whether two footprints have readings in common.
+ * `linkedTo` lists the other files that are known to have rows in common with a file.
+ */
 export function overlapOf(left: Footprint, right: Footprint, linkedTo: (file: Hex) => readonly Hex[]): Overlap {
   const hasOriginal = left.hasOriginal || right.hasOriginal;
   if (left.root !== right.root) {

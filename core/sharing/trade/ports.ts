@@ -1,4 +1,7 @@
-/** Interfaces (ports) for calling the PKG and the proxies in version 2. They add to the interfaces in service-ports.ts. */
+/**
+ * The interfaces through which a member calls the storage nodes (proxies) and the key service (PKG) in protocol version 2, for sales and
+ * for the catalogue. They extend the interfaces in service-ports.ts.
+ */
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
@@ -12,7 +15,10 @@ import type { CataloguePage, Entry } from './catalogue.ts';
 
 /** One proxy of a market. */
 export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloadCiphertext' | 'putHeader' | 'getHeader'> {
-  /** Stores a grant and this proxy's share. Returns the proxy's receipt. The caller must check the signature of that receipt. */
+  /**
+   * Stores this proxy's share of an offer's re-encryption key, and the key's public part (the grant).
+   * Returns the proxy's receipt, a promise to deliver, whose signature the caller must check.
+   */
   keepGrant(
     offerId: bigint,
     grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },
@@ -23,7 +29,7 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
   /** Stores the encrypted preview of an offer whose grant the proxy has. */
   putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void>;
   preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array>;
-  /** Returns the rules that the proxy knows (rules.ts). */
+  /** Returns the optional features that the proxy supports (rules.ts). */
   rules(signal?: AbortSignal): Promise<readonly string[]>;
 }
 
@@ -51,9 +57,9 @@ export interface CatalogueProxy {
   putListingPreview(listingId: Hex, hash: Hex, box: Uint8Array): Promise<void>;
   listingPreview(listingId: Hex, signal?: AbortSignal): Promise<Uint8Array>;
   putName(entry: NameEntry): Promise<void>;
-  /** A proxy that keeps no names has an empty page. */
+  /** Returns a page of confirmed names. The page is empty if the proxy does not support names. */
   namePage(from: Hex, signal?: AbortSignal): Promise<NamePage>;
-  /** This method and the next two throw `NOT_FOUND` if the proxy keeps no mailboxes. */
+  /** This method and the next two throw `NOT_FOUND` if the proxy does not support mailboxes. */
   putLetter(letter: Letter): Promise<void>;
   letters(address: MailboxAddress, proof: Hex): Promise<Letter[]>;
   /** Lists the mailboxes that the caller has opened. */

@@ -1,6 +1,7 @@
 /**
- * An offer names its preview by a hash, and the preview travels to the buyer in a message box (docs/spec/previews.md).
- * The hash is on the chain, so the buyer and the judge hold the owner to the same preview.
+ * A preview is a chart, and perhaps some rows, that a buyer sees before paying. It reaches the buyer through the storage nodes as an
+ * encrypted message (a box), while the offer carries only a claim with the preview's hash. That hash is on the chain, so the buyer and the
+ * judge of a dispute check the data against the same preview. This file reads the claim, and opens the box (docs/spec/previews.md).
  */
 
 import { z } from 'zod';
@@ -39,10 +40,10 @@ export function previewLabel(offerId: bigint): BoxLabel {
   return { purpose: 'preview', context: toBigEndian(offerId, 32) };
 }
 
-/** Returns the preview in a box, or null unless it is the one that the offer claims. */
+/** Decrypts a preview. Returns null if that fails, or if the preview is not the one that the offer claims. */
 export async function openPreview(key: MessageKey, offerId: bigint, claim: PreviewClaim, box: Uint8Array): Promise<Preview | null> {
   const bytes = await openBox(key, previewLabel(offerId), box).catch((error: unknown) => {
-    // A preview of this version comes in a box of this version.
+    // A preview of this version never comes in a newer box format, so treat such a box as invalid.
     if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
     throw error;
   });

@@ -1,7 +1,9 @@
 /**
- * The buyer's side of a trade: fetch the encrypted data, buy, decrypt, compare with the chain, confirm.
- * Invariants: before paying, the buyer has a ciphertext and a header whose hashes match the record on the chain.
- * The buyer confirms only if the decrypted data is on disk and matches that record. Without a confirmation, the judge decides the trade.
+ * The buyer's side of a trade, as a state machine that can resume after a crash.
+ * It downloads the encrypted data and its header (the encrypted key), and locks the price.
+ * It then gets the key from the fragments that the storage nodes (proxies) hand out, decrypts and checks the data, and confirms.
+ * Invariants: before paying, the buyer has a ciphertext and a header whose hashes match the record on the chain. The buyer confirms only if
+ * the decrypted data is on disk and matches that record. Without a confirmation, the network's judges decide the trade.
  */
 
 import { z } from 'zod';
@@ -63,7 +65,7 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 
-/** Whether the buyer has the data of a refused purchase. */
+/** Whether the buyer has kept the data of a refused purchase. That is the case if the data differs only from its preview. */
 export function isKept(work: BoughtWork): boolean {
   return work.state === 'refused' && work.reason === FALSE_PREVIEW;
 }
@@ -71,7 +73,10 @@ export function isKept(work: BoughtWork): boolean {
 /** Returns the name under which a purchase's record is stored. */
 export const boughtDocument = documentFamily('bought-', boughtWorkSchema);
 
-/** A standing rule that buys in the user's place: the {@link Guard} of a purchase whose description has the hash `described`. */
+/**
+ * Decides whether an automatic purchase, such as a subscription's, may be signed.
+ * It acts as the outbox's {@link Guard} for the offer whose description has the hash `described`.
+ */
 export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
 export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
@@ -205,7 +210,7 @@ async function fetchFile(
   const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
   const asked = holders(keysOf(work.pseudonymIndex));
   const reportFaulty = (position: number) => {
-    // The report names a proxy by its number in the offer's market.
+    // Report only proxies of the offer's market, because a report identifies a proxy by its number there.
     if (position < place.market.proxies.length) onFaultyProxy?.(position + 1);
   };
   const failures: AppError[] = [];
@@ -246,9 +251,10 @@ function misleading(reason: ReturnType<typeof say>): AppError {
 }
 
 /**
- * An owner can take an offer back, have the dataset deleted, and make the offer again with the old receipts.
- * The judge could then not check the sale. A proxy deletes nothing while the offer is open, so its grant shows that the data stays.
- * @throws AppError `OFFER_DATA_GONE`, or a proxy's error if none has answered
+ * Checks before the payment that the proxies still store the offer's data. An owner could withdraw an offer, delete the dataset, and make
+ * the offer again with the old receipts, and the judges could then not check the sale. A proxy deletes nothing while the offer is open, so
+ * the data is safe if the proxy still has the offer's grant (the public part of its re-encryption key). @throws AppError `OFFER_DATA_GONE`,
+ * or a proxy's error if none has answered
  */
 async function requireStillKept({ place, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
   const { threshold } = place.market;

@@ -32,7 +32,9 @@ const facts = z.strictObject({
 export const requestWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   facts.extend({ state: z.literal('proved'), statement: provedStatementSchema }),
-  /** `isClosed` keeps the user's decision, which a restored network can lose. */
+  /**
+   * `isClosed` records that the user has closed the request, because the chain can lose that fact if the network is restored from a backup.
+   */
   facts.extend({ state: z.literal('published'), publishedInBlock: z.int(), isClosed: z.literal(true).exactOptional() }),
 ]);
 export type RequestWork = z.infer<typeof requestWorkSchema>;

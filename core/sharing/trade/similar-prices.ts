@@ -10,7 +10,7 @@ export interface PastRequest {
 }
 
 /**
- * Finds the requests in `past` that are similar to `words`. Returns one price for each of their paid sales, lowest first.
+ * Finds the requests in `past` that are similar to `requirement`. Returns one price for each of their paid sales, lowest first.
  * Two requests are similar if they have a keyword, a column name or a physical quantity in common.
  */
 export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {

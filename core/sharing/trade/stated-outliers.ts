@@ -1,6 +1,7 @@
 /**
- * The field `outliers` of an offer or a listing says which values the import counted as missing (docs/spec/catalogue.md).
- * An offer is public, so the field has no titles and no values.
+ * When an owner imports a file, outliers and error codes can be treated as missing values, which no proof covers. An offer or a listing
+ * discloses this in its field `outliers`. This file builds that field, and the notes that the buyer sees (docs/spec/catalogue.md). An offer
+ * is public, so the field has only positions and counts, and no titles or values.
  */
 import { z } from 'zod';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -18,7 +19,10 @@ const shape = z.object({
 export type StatedOutliers = z.infer<typeof shape>;
 export const outliersField = shape.optional().catch(undefined);
 
-/** `proved` has the positions of the columns with conditions. They come first, so the list always has room for them. */
+/**
+ * Builds the field, or returns undefined if there are no outliers. `proved` has the positions of the columns with conditions.
+ * They are listed first, so the size limit never cuts them off.
+ */
 export function statedOutliers(outliers: readonly ColumnOutliers[] | undefined, proved: readonly number[]): StatedOutliers | undefined {
   if (outliers === undefined || outliers.length === 0) return undefined;
   const rank = ({ position }: ColumnOutliers) => (proved.includes(position) ? position : COLUMNS_MAX + position);
@@ -26,7 +30,7 @@ export function statedOutliers(outliers: readonly ColumnOutliers[] | undefined, 
   return { count: outliers.length, columns: listed.map(({ position, cells, isExact }) => ({ position, cells, exact: isExact })) };
 }
 
-/** `titleAt` returns undefined for a column whose title the buyer does not know yet. */
+/** Describes the field for the buyer. `titleAt` returns undefined for a column whose title the buyer does not know yet. */
 export function outlierNotes(stated: StatedOutliers | undefined, titleAt: (position: number) => string | undefined): Sentence[] {
   if (stated === undefined) return [];
   const notes = stated.columns.map(({ position, cells, exact }) => {

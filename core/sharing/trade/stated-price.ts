@@ -1,6 +1,7 @@
 /**
- * Binds an offer to the price of its request (docs/spec/reconciliation.md, L11). The market binds it only to the request's id.
- * After a restore of the network, a buyer can publish that id again with another price, and replay the offer.
+ * An offer states the price for which the owner made it, and this file checks that price against the request. The market itself binds an
+ * offer only to the request's id. If the network is restored from a backup, a buyer could therefore publish the same id again with a lower
+ * price, and replay the owner's offer (rule L11 in docs/spec/reconciliation.md).
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -17,14 +18,17 @@ export function statedPrice({ price, exclusiveUntil }: Pick<RequestTerms, 'price
   return { price: String(price), ...(exclusiveUntil > 0n && { exclusiveUntil: String(exclusiveUntil) }) };
 }
 
-/** An offer of 0.2.0 or earlier states no price, and passes. */
+/**
+ * Whether the price and the exclusive period in an offer's description equal the request's.
+ * An offer that states no price, as in version 0.2.0 or earlier, always passes.
+ */
 export function matchesStatedPrice(offerDescription: string, terms: RequestTerms): boolean {
   const stated: Record<string, unknown> = Object(tryParseJson(offerDescription));
   const { price, exclusiveUntil } = statedPrice(terms);
   return stated.price === undefined || (stated.price === price && stated.exclusiveUntil === exclusiveUntil);
 }
 
-/** @throws AppError `OFFER_OTHER_PRICE` */
+/** Reads an offer and its request from the chain, and throws unless their prices match. @throws AppError `OFFER_OTHER_PRICE` */
 export async function requireStatedPrice(
   trade: Pick<TradeReader, 'request' | 'offerWords'>,
   { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,

@@ -1,6 +1,6 @@
 /**
- * The field `rounding` of an offer says which columns of the dataset the import rounded (docs/spec/catalogue.md).
- * The offer is public, so the field has no titles and no units.
+ * An owner's import can round columns, and an offer discloses this in its field `rounding` (docs/spec/catalogue.md). This file encodes and
+ * decodes that field, and finds undisclosed rounding in the delivered table. The offer is public, so the field has no titles and no units.
  */
 import { z } from 'zod';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
@@ -50,7 +50,7 @@ export function listedIn({ columns, time }: StatedRounding): Map<number, number>
  */
 export function concealedIn(stated: StatedRounding | null, proved: readonly number[], columns: readonly Column[]): Column[] {
   const listed = stated === null ? new Map<number, number>() : listedIn(stated);
-  // An offer that had no room for all columns has still announced how many are rounded.
+  // If the offer had no room to list all columns, we accept rounding in the unlisted ones as long as the stated count is high enough.
   const isCounted = stated !== null && stated.count >= roundingOf(columns).count;
   return columns.filter(({ kind, rounded, decimals }, position) => {
     if (!rounded || proved.includes(position)) return false;

@@ -1,4 +1,8 @@
-/** Hashes terms of use, and writes and parses the fields of an offer that the owner states without proof (docs/spec/catalogue.md). */
+/**
+ * Besides what it proves, an offer's JSON description has fields that the owner merely states: the terms of use, the number of rows and the
+ * time range, the rounding, and the removed outliers. This file writes and parses those fields.
+ * The terms appear only as a hash, and the storage nodes (proxies) keep their text (docs/spec/catalogue.md).
+ */
 
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
@@ -63,7 +67,7 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     return describedOffer(mapping, { ...stated, rounding, outliers });
   }
   if (shortest === null && stated.price !== undefined) {
-    // A listing of 0.2.0 may leave no room for the price, and must still sell.
+    // Drop the price as a last resort. A listing that version 0.2.0 created may leave no room for it, and must still be sellable.
     const { price: _, exclusiveUntil: __, ...rest } = stated;
     return describedOffer(mapping, { ...rest, rounding });
   }

@@ -1,4 +1,7 @@
-/** Dependencies and helpers shared by the owner's and the buyer's workflows. */
+/**
+ * The dependencies and helpers that both sides of a trade share: the owner's offer-workflow.ts, and the buyer's request-workflow.ts and
+ * purchase-workflow.ts. "Proxies" are the network's storage nodes, and the "PKG" is its key service.
+ */
 
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -17,6 +20,7 @@ import { type MarketOutcome, marketOutcomes, type TradeReader } from './market.t
 import type { SaleProxies, TradePkg } from './ports.ts';
 import { nextTurn } from './turn.ts';
 
+/** The chain and the contracts on which a trade takes place. */
 export interface TradePlace extends RecordAddresses {
   readonly chainId: bigint;
   readonly market: TradeMarket;
@@ -40,7 +44,10 @@ export interface TradeTools {
   readonly transfer: TransferOptions;
 }
 
-/** Returns the buyer's identity for one offer. The proxies re-encrypt the header for this identity. */
+/**
+ * Returns the buyer's identity for one offer, a text that serves as its public key.
+ * The proxies re-encrypt the dataset's key for this identity.
+ */
 export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId: bigint): string {
   return formatIdentity({ kind: 'receive', chainId, contract: market.address, pseudonym: buyer, offerId });
 }

@@ -1,16 +1,22 @@
 /**
- * Completes a window's choice of a bucket in the secret window.
- * Invariant: only the user names an AWS profile, while the secret window shows where its keys will be used.
+ * Asks for the credentials of an S3 bucket that the user has chosen in the main window.
+ * The question appears in the secret window, a separate window that handles all secrets.
+ * Invariant: the main window cannot choose an AWS profile.
+ * Only the user can, while the secret window shows the server at which the profile's keys will be used.
  */
 import { bucketKeys, endpointProblem, serviceSettings } from '../../../core/adapters/blobs/bucket-settings.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { type BucketAccess, invalidDestination, parseBucketAddress, type WindowBucket } from '../../../core/operations/destination.ts';
 import type { Acceptance, SecretWindow } from '../windows/secret-window.ts';
 
-/** Returns null if the user cancels. @throws AppError `DESTINATION_INVALID` */
+/**
+ * Asks for the secret access key, or for an AWS profile if no access key id was given.
+ * Returns the bucket's path and access settings, or null if the user cancels.
+ * @throws AppError `DESTINATION_INVALID`
+ */
 export async function completeBucket(askSecret: SecretWindow['ask'], { address: path, ...chosen }: WindowBucket) {
   if (!serviceSettings.shape.endpoint.safeParse(chosen.endpoint).success) throw invalidDestination(endpointProblem);
-  // The origin has no free text, and spells look-alike letters in ASCII.
+  // Show only the URL's origin, so the address cannot mislead the user: an origin has no free text, and spells look-alike letters in ASCII.
   const address = new URL(chosen.endpoint).origin;
   const table = parseBucketAddress(path).address;
   const bucket: BucketAccess = chosen;

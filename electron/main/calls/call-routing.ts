@@ -1,7 +1,9 @@
 /**
- * Routes a window's call to the main process or to a service. Validates the request and the response against ipc-contract.ts.
- * A window refers to a file by a token, which this module replaces with the file's path.
- * The module also runs slow calls as tasks that show their progress.
+ * Routes each call from the app's window to its handler, which runs in the main process or in a service process.
+ * The request and the response are validated against ipc-contract.ts.
+ * A window refers to a file by a token, which this module replaces with the file's path. Slow calls run as tasks that show their progress.
+ * A profile can have two service processes, each with its own home: the vault holds the profile's keys, and the delegate runs its sources,
+ * feeds and subscriptions in the background.
  */
 
 import { RateLimiter } from '../../../core/adapters/http/server/rate-limiter.ts';
@@ -56,9 +58,14 @@ export interface RoutingPorts {
   operatorOf(networkId: string): Promise<string>;
   /** Passes a call to the active profile's delegate (delegate-calls.ts). @throws AppError `NO_PROFILE` */
   askDelegate(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown>;
-  /** Answers a call that concerns both homes of the active profile (sale-calls.ts). Returns undefined for any other call. */
+  /**
+   * Handles a call that involves both the vault and the delegate of the active profile (sale-calls.ts).
+   * Returns undefined for any other call.
+   */
   askBothHomes?(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> | undefined;
-  /** Runs `handle`, and informs both homes of the active profile if the call needs that (outlet-calls.ts). */
+  /**
+   * Runs `handle`. If the call can share readings, the vault and the delegate also exchange what each of them has shared (outlet-calls.ts).
+   */
   withOutlets?(name: ChannelName, request: Record<string, unknown>, handle: () => Promise<unknown>): Promise<unknown>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
@@ -66,9 +73,9 @@ export interface RoutingPorts {
   askWhereToSave(suggestion: string): Promise<string | null>;
   /** Returns the chosen path, or null if the user cancels. */
   askForFolder(): Promise<string | null>;
-  /** Returns the URL from the secret window, or null if the user cancels. */
+  /** Asks for a webhook's URL in the secret window. Returns null if the user cancels. */
   askWebhookUrl?(): Promise<string | null>;
-  /** Hears of each valid call that the lock allows. */
+  /** Called for each valid call, unless the call is refused because the app is locked. */
   onCall?(name: ChannelName): void;
   log(line: string): void;
 }

@@ -1,4 +1,8 @@
-/** Asks one question about the clock for all profiles, networks and validators of the installation. */
+/**
+ * Handles the window's calls about a jump of the system clock.
+ * Each profile, network and validator detects such a jump in its own folder, but the user should have to confirm the new date only once.
+ * So these handlers report the largest jump, and confirm the clock in all folders.
+ */
 import { confirmClock, jumpedDaysIn } from '../../../core/services/hosting/clock-jumps.ts';
 import type { Installation } from '../installation/installation.ts';
 import type { UserPlaces } from '../places.ts';

@@ -1,7 +1,8 @@
 /**
- * Answers the window's calls about sources, feeds and subscriptions, which go to the active profile's delegate.
- * This module adds the paths from dialogs and a bucket's secret key, and gives the delegate the coins that a call commits it to.
- * It also carries the table of `source.import` from the delegate to the profile's vault, in memory.
+ * Passes the window's calls about sources, feeds and subscriptions to the active profile's delegate.
+ * The delegate is a background process with its own home and coins, separate from the vault, which holds the profile's keys.
+ * This module completes each call with paths from dialogs and a bucket's secret key, and gives the delegate the coins that it will need for
+ * the call. For `source.import`, it also carries the table from the delegate to the vault, in memory.
  */
 
 import { AppError } from '../../../core/base/app-error.ts';
@@ -22,11 +23,15 @@ export interface DelegateCallPorts extends MachineCallPorts, Pick<RoutingPorts, 
 
 type Request = Record<string, unknown>;
 
-// The amounts that the user has entered, if any.
+// These two functions return the feed's price or the subscription's budget that the user entered, or null if the request has none.
 const priceIn = ({ name, price }: Request) => (typeof price === 'string' ? { feed: String(name), price: BigInt(price) } : null);
 const budgetIn = ({ subscriptionId, budget }: Request) =>
   typeof budget === 'string' ? { subscription: typeof subscriptionId === 'string' ? subscriptionId : null, budget: BigInt(budget) } : null;
 
+/**
+ * Runs one call in the profile's delegate. Returns null if the user cancels a dialog. If the profile has no delegate yet, the operation's
+ * `withoutDelegate` says whether to create one, return an empty list, or throw `NO_FEEDS_YET`.
+ */
 export async function askDelegate(
   ports: DelegateCallPorts,
   profile: string,
@@ -56,7 +61,8 @@ export async function askDelegate(
   // A folder's files are read with the presets that the user has saved in the profile.
   if (name === 'source.add' && request.url === null)
     await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);
-  // Only the vault knows the profile's earlier delegates, whose periods must not be paid again.
+  // A subscription must not pay again for periods that an earlier delegate of this profile has bought.
+  // Only the vault knows those delegates.
   if (name === 'subscription.add')
     complete.otherBuyers = await ports.ask(await ports.vaultOf(profile), 'subscription.buyers', { listing: request.listing }, context);
   const work = () => ports.ask(delegate, name, complete, context);
@@ -64,7 +70,7 @@ export async function askDelegate(
   return delegates.funded(profile, funds === 'feed' ? priceIn(request) : budgetIn(request), work);
 }
 
-/** Returns the operation's request, or null if the user cancels a dialog. */
+/** Completes a window's request with the paths that it needs, from file tokens or dialogs. Returns null if the user cancels a dialog. */
 async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: Request): Promise<Request | null> {
   if (name === 'source.add' || name === 'source.change') {
     const { url: given, tls, ...rest } = request as RequestOf<'source.add' | 'source.change'>;
@@ -87,7 +93,7 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
   }
   if (into === undefined) return rest;
   const path = into === 'csv' ? await ports.askWhereToSave('deliveries.csv') : await ports.askForFolder();
-  // The name's ending selects the format, and some save dialogs do not add it.
+  // The file's extension selects the format, and some save dialogs do not add it.
   return path === null ? null : { ...rest, path: into === 'csv' && !path.endsWith('.csv') ? `${path}.csv` : path };
 }
 

@@ -1,4 +1,7 @@
-/** Verifies evidence for the window. The data process reads the untrusted file, so this needs no profile and no key. */
+/**
+ * Handles the window's calls that verify an evidence file, with which an auditor checks a trade offline.
+ * The file is untrusted, so the separate data process reads it. Verifying needs no profile and no key.
+ */
 import type { EvidenceView } from '../../../core/operations/evidence.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
 import type { Profiles } from '../profiles/profiles.ts';

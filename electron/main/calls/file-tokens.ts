@@ -31,7 +31,10 @@ export class ChosenFiles {
     return this.#keep({ token: newLocalId(), name: basename(path).slice(0, 255), path, bytes });
   }
 
-  /** Gives a token to a file that another file carries. It has no path, so only {@link text} can read it. */
+  /**
+   * Gives a token to a file that is embedded in another file, such as the network file in an invitation.
+   * The embedded file has no path, so only {@link text} can read it.
+   */
   addText(name: string, text: string): FileView {
     return this.#keep({ token: newLocalId(), name, path: '', bytes: Buffer.byteLength(text) }, text);
   }

@@ -1,4 +1,8 @@
-/** Completes the window's `source.connect`: it adds the paths of the chosen files, and the password from the secret window. */
+/**
+ * Handles the window's `source.connect` call, which connects to a machine that supplies readings. The main window cannot pass paths or
+ * passwords. So this module adds the paths of the chosen certificate files, and asks for the password in the separate secret window. The
+ * profile's background process, the delegate, then makes the connection.
+ */
 
 import type { ConnectionView } from '../../../core/operations/machines.ts';
 import type { RequestOf as OperationRequest } from '../../../core/operations/table.ts';
@@ -11,10 +15,13 @@ export interface MachineCallPorts extends Pick<RoutingPorts, 'fileOf'> {
 }
 
 const ADDRESSES_MAX = 16;
-/** The addresses of the latest connections. The secret window says where a password goes, and does not take the page's word for it. */
+/**
+ * The addresses of the latest connections, by connection id.
+ * The secret window shows the user where a password will be sent, and must not trust the main window to name that address.
+ */
 const addresses = new Map<string, string>();
 
-/** Returns null if the user cancels. */
+/** Completes the request, and lets the delegate connect. Returns null if the user cancels the password prompt. */
 export async function connectMachine(
   ports: MachineCallPorts,
   { askPassword, access: { identity, authority, ...access }, ...request }: RequestOf<'source.connect'>,
@@ -37,7 +44,7 @@ export async function connectMachine(
       complete.password = password;
       return null;
     };
-    // Without an address, the connection has ended, and the delegate says so.
+    // If the address is unknown, the connection has ended. Skip the prompt, and let the delegate report that error.
     if (address !== undefined && !(await ports.askSecret({ kind: 'machine-password', user: access.user, address }, take))) return null;
   }
   const connection = await delegate.connect({ ...request, access: complete });

@@ -1,4 +1,7 @@
-/** Handlers for the channels that the main process handles itself, grouped by area. */
+/**
+ * Implements the window's calls that Electron's main process handles itself, instead of passing them to a service process. They concern
+ * settings, invitations, the lock, profiles, files, and the networks and validators on this computer. ipc-contract.ts describes each call.
+ */
 
 import { join } from 'node:path';
 import { app, clipboard, nativeTheme } from 'electron';

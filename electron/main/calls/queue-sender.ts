@@ -1,4 +1,8 @@
-/** Sends a profile's queued shares and listings when its vault reports that the network is back (docs/spec/queue.md). */
+/**
+ * Sends the shares and listings that a user has queued while the network was unreachable (docs/spec/queue.md).
+ * The queue is stored by the vault, the process that holds the profile's keys, which reports when the network is back.
+ * The main process does the sending, because an entry may also need the profile's background process, the delegate.
+ */
 import { z } from 'zod';
 import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
 import type { QueuedListing, QueuedShare, SaleOutcome } from '../../../core/operations/queue.ts';
@@ -15,7 +19,10 @@ type Taken = NonNullable<ResponseOf<'queue.take'>>;
 
 /** Taking and settling an entry must finish even if the user cancels its task. */
 const uncancellable: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
-/** The app locks, or a process has ended. The share or listing may have been signed, so the next attempt finds that out. */
+/**
+ * Error codes which mean that the app was locked or a process ended in the middle of an attempt.
+ * The share or listing may already have been signed, so the next attempt must check for that.
+ */
 const interruptions: readonly ErrorCode[] = ['CANCELLED', 'LOCKED', 'SERVICE_ENDED'];
 
 export class QueueSender {
@@ -45,7 +52,7 @@ export class QueueSender {
     }
   }
 
-  /** Runs as a task, which shows the progress. The user can cancel that task until the listing is signed. */
+  /** Tries to send one entry, as a task that shows its progress. The user can cancel that task until the listing is signed. */
   async #attempt(profile: string, { decision, title, isRepeated }: Taken): Promise<SaleOutcome> {
     const kind = `${decision.kind}.add` as const;
     const work = async (context: CallContext) => {
@@ -71,7 +78,7 @@ export class QueueSender {
 }
 
 async function sendShare(homes: SellingHomes, { plan, admits: _, with: partner, ...choice }: QueuedShare): Promise<SaleOutcome> {
-  // The home that has shown the plan checks it before a copy or coins go to the delegate.
+  // `plan` is the summary of the share that the user agreed to. Check that it still holds before the delegate gets any data or coins.
   const planner = choice.datasetId === undefined ? homes.delegate : homes.vault;
   requireAgreedPlan(plan, await planner('share.plan', choice));
   // A dataset never changes. A source can get new series at any moment, so its share is checked again as it is made.

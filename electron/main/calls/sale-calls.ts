@@ -1,4 +1,8 @@
-/** Answers the window's calls about listings, shares, trades and deletions that need several processes. Copies stay hidden. */
+/**
+ * Handles the window's calls about listings, shares, trades and deletions that involve both homes of a profile. The vault holds the
+ * profile's keys and datasets, and stops when the app locks. The delegate can keep selling while the app is locked, from its own copy of a
+ * dataset. This module sends each call to the right home, or merges the responses of both, so the user sees one dataset and never its copy.
+ */
 import type { DeletionView } from '../../../core/operations/deletions.ts';
 import { pageOf } from '../../../core/operations/page.ts';
 import type { TradeRef } from '../../../core/operations/protection.ts';
@@ -24,7 +28,7 @@ interface Ports extends HomePorts, Pick<DelegateCallPorts, 'askWhereToSave'> {
 }
 type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
-/** One call, and the two homes of its profile. */
+/** The context of one call, with functions that call the vault and the delegate of its profile. */
 export interface SellingHomes extends HomePorts {
   readonly profile: string;
   readonly context: CallContext;
@@ -45,7 +49,7 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     return endInDelegate(homes, 'listing.end', request);
   },
   'person.names': ({ delegates, profile, vault, delegate, log }) => {
-    // The names must not wait for a delegate that is starting, or has failed.
+    // Exchange the names in the background, so the response does not wait for a delegate that is starting or has failed.
     if (delegates.has(profile)) exchangeNames(vault, delegate).catch((error) => log(`no names exchanged: ${viewOfError(error).code}`));
     return vault('person.names', {});
   },
@@ -70,7 +74,7 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
   'listing.deposits': async (homes) => {
     const own = await homes.vault('listing.deposits', {});
     if (!(await hasCopy(homes))) return own;
-    // Each home keeps the limit by itself, so the one that is nearer to it counts.
+    // Each home applies the deposit limit separately, so report the home that has locked more coins.
     const other = await homes.delegate('listing.deposits', {});
     return BigInt(other.locked) > BigInt(own.locked) ? other : own;
   },
@@ -113,7 +117,10 @@ export function homesOf(ports: HomePorts, profile: string, context: CallContext)
   return { ...ports, profile, context, vault, delegate };
 }
 
-/** Asks the home that has a trade's records. The vault also answers for a gateway on another computer, from the chain alone. */
+/**
+ * Sends a call to the home that has the trade's records.
+ * If a gateway on another computer made the trade, the vault answers from the chain alone.
+ */
 async function askHomeOfTrade<Name extends OperationName>(homes: Homes, name: Name, trade: RequestOf<Name> & TradeRef): Promise<unknown> {
   const { delegates, profile, vault, delegate } = homes;
   if (!delegates.has(profile)) return vault(name, trade);
@@ -125,7 +132,10 @@ async function askHomeOfTrade<Name extends OperationName>(homes: Homes, name: Na
   });
 }
 
-/** Without `datasetId`, any copy counts. Calls about other datasets do not depend on the delegate's process. */
+/**
+ * Returns whether the delegate has a copy of the dataset, or any copy if `datasetId` is absent.
+ * The delegate is not asked, so calls about other datasets work without its process.
+ */
 async function hasCopy({ copies, delegates, profile }: SellingHomes, datasetId?: string): Promise<boolean> {
   return delegates.has(profile) && (await copies.list(profile)).some((copied) => copied.datasetId === (datasetId ?? copied.datasetId));
 }
@@ -146,7 +156,10 @@ export async function ownListings(homes: SellingHomes, request: RequestOf<'listi
   return pageOf(all, { offset, limit });
 }
 
-/** A running listing stays in its home, because its link names the seller. */
+/**
+ * Lists a dataset for sale: in the delegate if `keepsSelling` is set, and otherwise in the vault.
+ * A dataset that is already listed stays in its current home, because the listing's link names the seller.
+ */
 export async function addListing(homes: SellingHomes, { keepsSelling, ...request }: WindowRequest<'listing.add'>): Promise<unknown> {
   const { copies, profile, context, vault, delegate } = homes;
   const { datasetId } = request;
@@ -171,14 +184,17 @@ export function inHomeOfShare<Result>(homes: SellingHomes, choice: ShareChoice, 
   const { copies, delegates, profile, context, vault, delegate } = homes;
   const { datasetId } = choice;
   const price = BigInt(choice.price ?? 0);
-  // A feed for partners has no name yet.
+  // A share without a dataset creates a feed for the partner, and that feed has no name yet.
   if (datasetId === undefined) return delegates.funded(profile, { feed: '', price }, () => addIn(delegate));
   if (!choice.inDelegate) return addIn(vault);
   copies.keepRunning();
   return copies.sell(profile, { datasetId, price }, context, () => addIn(delegate));
 }
 
-/** No secret is kept, so the file gets a new admission. The earlier one stays valid, because its file may be in the mail. */
+/**
+ * Saves a share's invitation file again. If the invitation admits a newcomer to the network, the file gets a new admission, because the
+ * secret of the earlier one was not stored. The earlier admission stays valid, because its file may already have been sent.
+ */
 async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Promise<unknown> {
   const { saved, profile } = homes;
   const path = await homes.askWhereToSave(contract['share.save'].saveAs as string);
@@ -198,7 +214,10 @@ async function closeInvitation(homes: Homes, share: ShareView): Promise<ShareVie
   return share;
 }
 
-/** A share that was queued keeps its entry until it needs no invitation any more. */
+/**
+ * Returns a share's entry in the offline queue, if it has one.
+ * The entry stays there until the share's invitation no longer needs to be saved.
+ */
 async function queueEntryOf({ vault }: Homes, shareId: string) {
   return (await vault('queue.list', {})).find(({ share }) => share?.shareId === shareId);
 }
@@ -212,7 +231,10 @@ function endInDelegate<Name extends OperationName>({ delegates, delegate, profil
   return delegate(name, request).finally(() => delegates.release(profile));
 }
 
-/** A copy whose sale has ended must not block an exclusive offer. */
+/**
+ * Calls the vault after updating its record of which copies are on sale.
+ * Otherwise a copy whose sale has ended would block an exclusive offer.
+ */
 async function afterReconciling<Name extends OperationName>({ copies, profile, vault }: Homes, name: Name, request: RequestOf<Name>) {
   if ((await copies.list(profile)).some(({ isOnSale }) => isOnSale)) await copies.reconcile(profile);
   return vault(name, request);
@@ -235,7 +257,7 @@ async function withCopies({ ask, delegates, profile, context }: Homes, own: read
   return own.map((view) => (ofCopies.get(view.datasetId) ?? []).reduce(joinedDeletion, view));
 }
 
-/** A node has deleted a dataset only when it has deleted the copy too. */
+/** Merges the deletion progress of a dataset with that of its copy. A storage node counts as done only when it has deleted both. */
 function joinedDeletion(own: DeletionView, copy: DeletionView): DeletionView {
   const nodes = new Map(own.nodes.map((node) => [`${node.number} ${node.url}`, node]));
   for (const node of copy.nodes) {

@@ -43,14 +43,14 @@ export interface BackupPorts {
 
 export class Backups {
   readonly #ports: BackupPorts;
-  /** Two backups of a profile would share the file for its delegate. */
+  /** Runs profile backups one at a time, because two backups of one profile would use the same file for its delegate's data. */
   readonly #mutex = createQueue();
 
   constructor(ports: BackupPorts) {
     this.#ports = ports;
   }
 
-  /** Saves the active profile, with its delegate. */
+  /** Backs up the active profile, together with its delegate (the second home, which runs its feeds and subscriptions). */
   async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
     const { installation, profiles, delegates, places } = this.#ports;
     const id = profiles.activeId();
@@ -146,7 +146,7 @@ export class Backups {
       throw error;
     }
     if (this.#ports.delegates.has(profileId)) await this.#ports.delegates.of(profileId);
-    // The backup has read the two homes one after the other.
+    // The backup read the profile's home and the delegate's home at different moments, so they may disagree about copied datasets.
     await this.#ports.copies.reconcile(profileId);
     return { profileId };
   }

@@ -1,4 +1,7 @@
-/** Turns failed writes to the app's data folder, and unfit backup folders, into errors for the user. */
+/**
+ * Reports disk problems as errors that the user can act on: a failed write to the app's data folder, or a backup folder that is not
+ * writable.
+ */
 import { mkdtempSync, rmdirSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -25,7 +28,10 @@ export function writingTo<Result>(folder: string, write: () => Result): Result {
   }
 }
 
-/** Refuses a folder before the user types a passphrase for it. @throws AppError `DISK_NOT_WRITABLE` */
+/**
+ * Checks that a backup folder is writable. Call it before asking the user for the backup's passphrase.
+ * @throws AppError `DISK_NOT_WRITABLE`
+ */
 export async function requireBackupFolder(folder: string): Promise<void> {
   await access(folder, constants.W_OK).catch((cause: NodeJS.ErrnoException) => {
     throw new AppError(

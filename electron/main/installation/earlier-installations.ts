@@ -1,4 +1,8 @@
-/** Finds the installation files that "Start over" has set aside, and goes back to one. */
+/**
+ * Undoes "Start over", with which a user who cannot unlock the app begins an empty installation.
+ * Starting over only renames the old installation file, which holds the list of profiles and their encrypted key.
+ * This module finds those renamed files, and restores one of them.
+ */
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../../../core/base/app-error.ts';
@@ -13,7 +17,7 @@ export async function earlierInstallations(userData: string): Promise<number[]> 
   return times.map(Number).sort((one, other) => other - one);
 }
 
-/** The earlier file is removed last, so a crash cannot lose its key. */
+/** Restores the installation that was set aside at `atMs`. Its renamed file is removed last, so a crash cannot lose the key in it. */
 export async function goBackTo(userData: string, atMs: number, lock: Pick<Lock, 'goBack'>): Promise<void> {
   const file = join(userData, `installation.locked-${atMs}.json`);
   const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {

@@ -26,7 +26,10 @@ const profileRecord = profileView.extend({
   /** Older installation files lack this field and the next two. */
   watchesFolder: z.boolean().default(false),
   delegate: profileView.shape.delegate.default(null),
-  /** Set for the sample's owner. Her listing and her machine are `wanted` until the user first looks for them. */
+  /**
+   * Set only for the owner's profile of "Try with sample data".
+   * Its sample listing and machine are `wanted` at first, and are `made` when the user first looks for them.
+   */
   sampleMachine: z.enum(['wanted', 'made']).nullable().default(null),
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
@@ -34,8 +37,8 @@ const networkRecord = ownNetworkView.omit({ state: true, isNode: true }).extend(
   /** Older installation files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
   /**
-   * The arguments of a founding that a release without nodes began. They are kept until the network has been created completely.
-   * `tls` holds file paths, not the window's file tokens (files.ts).
+   * The arguments for creating this network, if an older release that had no nodes began to create it.
+   * They are kept until the network is complete. `tls` holds file paths, not the window's file tokens (file-tokens.ts).
    */
   plan: contract['ownNetwork.create'].request
     .extend({ tls: z.strictObject({ certificate: z.string(), privateKey: z.string() }).exactOptional() })
@@ -52,7 +55,7 @@ const validatorRecord = joinedValidatorView.omit({ state: true, error: true, sta
 });
 export type ValidatorRecord = z.infer<typeof validatorRecord>;
 
-/** A file with the invitation to a share. No field is secret. */
+/** Describes an invitation file that the user has saved for a share. No field is secret. */
 const savedInvitationRecord = z.strictObject({ shareId: z.string(), networkCode: z.string(), admissionId: z.string().nullable() });
 export const SAVED_INVITATIONS_MAX = 1000;
 
@@ -66,9 +69,11 @@ const installationSchema = z.strictObject({
   validators: z.array(validatorRecord).max(100).default([]),
   /** The id of the network that "Try with sample data" is still setting up. */
   unfinishedSample: localId.nullable().default(null),
-  /** The last report of each profile's vault. The lock screen needs it before the first unlock. */
+  /**
+   * How much trading work waits for each profile, as the profile last reported. The lock screen shows these counts before the first unlock.
+   */
   waiting: z.record(z.string(), tradeCounts).default({}),
-  /** The files of the shares that have no partner yet, oldest first. */
+  /** The saved invitation files of the shares that have no partner yet, oldest first. */
   savedInvitations: z.array(savedInvitationRecord).max(SAVED_INVITATIONS_MAX).default([]),
   /** Older installation files lack these settings. */
   settings: settingsView.extend({

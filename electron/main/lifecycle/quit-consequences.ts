@@ -1,4 +1,7 @@
-/** Says what quitting would stop. */
+/**
+ * Builds the warnings that the user sees before quitting the app.
+ * Quitting stops work on which others may depend, such as a hosted network, validators, feeds and listings.
+ */
 import { type Sentence, say } from '../../../core/base/sentence.ts';
 import type { AppView } from '../../views.ts';
 
@@ -8,6 +11,7 @@ export interface Running extends Pick<AppView, 'collecting' | 'lock'> {
   readonly validators: number;
 }
 
+/** Returns a sentence for each kind of work that would stop. The list is empty if quitting affects nothing. */
 export function consequencesOfQuitting({ collecting, lock, networks, validators }: Running): Sentence[] {
   const { sources = 0, feeds = 0, subscriptions = 0, listings = 0, shares = 0 } = collecting.running ?? {};
   const sales = listings + shares + (lock === 'unlocked' ? collecting.waiting.listings + collecting.waiting.shares : 0);

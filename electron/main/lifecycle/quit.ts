@@ -6,7 +6,10 @@ import type { Services } from '../services/supervisor.ts';
 /** The app exits after this time even if a service has not stopped. */
 const quitMsMax = 15_000;
 
-/** Quits at the user's request. Asks first if there are `consequences`. A signal or a shutdown does not ask. */
+/**
+ * Quits at the user's request. If there are `consequences`, shows them and asks for confirmation first.
+ * On a signal or a system shutdown, the app quits without this question.
+ */
 export async function quitIfConfirmed(consequences: readonly LocalizedText[], words: (message: LocalizedText) => string): Promise<void> {
   if (consequences.length === 0) return app.quit();
   const question = {

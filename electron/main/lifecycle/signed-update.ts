@@ -31,7 +31,7 @@ export interface UpdateTrust {
 
 export const ownPlatform = `${process.platform}-${process.arch}`;
 
-/** Installed apps compute these bytes, so their format must never change. */
+/** Returns the bytes that the publisher signs. Apps that are already installed compute the same bytes, so the format must never change. */
 function signedBytes({ version, minimumSystemVersion, files }: Release, platform: string): Buffer {
   const listed = files.map(({ url, sha512, isAdminRightsRequired }) => [url, sha512, isAdminRightsRequired]);
   return Buffer.from(JSON.stringify(['vouchsafe-update-1', version, platform, minimumSystemVersion, listed]));
@@ -42,7 +42,10 @@ export function signRelease(info: unknown, platform: string, privateKey: KeyObje
   return sign(null, signedBytes(releaseShape.parse(info), platform), privateKey).toString('base64');
 }
 
-/** Checks the parsed content of a `latest.yml`. @throws AppError `UPDATE_NOT_SIGNED` */
+/**
+ * Verifies the publisher's signature in the parsed content of a `latest.yml`, and returns the release.
+ * @throws AppError `UPDATE_NOT_SIGNED`
+ */
 export function signedRelease(info: unknown, trust: UpdateTrust): Release {
   const release = signedShape.safeParse(info).data;
   if (release === undefined) throw notSigned();

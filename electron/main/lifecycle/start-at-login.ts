@@ -11,7 +11,7 @@ export async function setStartAtLogin(isWanted: boolean): Promise<void> {
   if (process.platform !== 'linux') return app.setLoginItemSettings({ openAtLogin: isWanted, args });
   const file = join(app.getPath('appData'), 'autostart', 'vouchsafe.desktop');
   if (!isWanted) return writing(file, () => rm(file, { force: true }));
-  // An AppImage runs from a folder that exists only while it runs.
+  // An AppImage is mounted in a temporary folder while it runs, so use the path of the AppImage file itself.
   const program = (app.isPackaged && process.env.APPIMAGE) || process.execPath;
   const command = [program, ...args, ...process.argv.filter((word) => word === '--no-sandbox')].map(quoted).join(' ');
   await writing(file, () => mkdir(dirname(file), { recursive: true }));

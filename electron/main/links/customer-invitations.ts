@@ -1,6 +1,7 @@
 /**
- * Writes the invitations of a fleet's customers into a folder that the user chooses.
- * Invariant: an admission's secret goes only from the operator's process to the delegate, which writes the file.
+ * Writes one invitation file for each customer that a machine maker invites to its fleet, into a folder that the user chooses.
+ * An invitation can carry an admission, a secret with which the customer joins the network without waiting for approval.
+ * Invariant: that secret goes only from the operator's process to the profile's background process (the delegate), which writes the file.
  */
 import { verbatim } from '../../../core/base/sentence.ts';
 import type { Call } from '../../../core/services/member/work/member.ts';
@@ -20,6 +21,7 @@ interface Ports {
   readonly dialogs: Pick<Dialogs, 'askForFolder' | 'noteSaved'>;
 }
 
+/** Asks for a folder, and writes the invitations there. Returns null if the user cancels. */
 export async function inviteAll(
   { installation, services, networks, delegates, dialogs }: Ports,
   profile: string,

@@ -1,6 +1,8 @@
 /**
- * Carries an invitation from its file to a profile's vault, and that of a feed or fleet on to the profile's delegate.
- * Invariant: its secrets, such as the admission and a fleet's key, reach neither a window nor a log.
+ * Handles an invitation file from the moment the user opens it until a profile accepts it. An invitation is to a network, a share or a
+ * fleet, and may carry an admission, the operator's approval in advance. An accepted invitation goes to the vault, the process with the
+ * profile's keys. Invitations to feeds and fleets then move on to the delegate, the profile's background process.
+ * Invariant: an invitation's secrets, such as the admission and a fleet's key, reach neither a window nor a log.
  */
 
 import { join } from 'node:path';
@@ -79,7 +81,10 @@ export class Invitations {
     return { ...(await this.viewOf(link)), maker, template, terms, machinesMax, isCompared: link.code !== undefined };
   }
 
-  /** @throws AppError `INVITATION_CODE_DIFFERS` */
+  /**
+   * Checks the maker's code that the user typed for a fleet invitation, and stores it if it matches.
+   * @throws AppError `INVITATION_CODE_DIFFERS`
+   */
   async compareCode(id: string, code: string): Promise<void> {
     requireMakerCode(readFleetInvitation((await this.#require(id)).text).fleet.maker, code);
     await this.#ports.links.update(id, { code });
@@ -89,7 +94,10 @@ export class Invitations {
     return readJoiningFile(await this.#textOf(id)).network;
   }
 
-  /** Creates a profile in the invitation's network. That to a share or fleet then still waits for {@link accept} or {@link supply}. */
+  /**
+   * Creates a profile in the invitation's network.
+   * An invitation to a share or fleet stays pending until {@link accept} or {@link supply} is called.
+   */
   async join(id: string, newcomer: Newcomer, context: CallContext): Promise<{ profileId: string }> {
     const { network, admission } = readJoiningFile(await this.#textOf(id));
     const created = await this.#ports.profiles.create(newcomer, { text: network, admission }, context);
@@ -97,7 +105,10 @@ export class Invitations {
     return created;
   }
 
-  /** Adds the invitation's admission to a profile's waiting application. A member leaves it unused. */
+  /**
+   * Adds the invitation's admission to a profile's pending application to join.
+   * A profile that is already a member does not use the admission.
+   */
   async admit(id: string, profile: string): Promise<void> {
     await this.#admit(id, await this.#textOf(id), profile);
   }
@@ -110,7 +121,10 @@ export class Invitations {
     await this.#forgetAdmission(id);
   }
 
-  /** An admission works once, and the operator sees each further attempt. */
+  /**
+   * Removes the admission from a pending invitation, because an admission works only once, and the operator sees each further attempt to
+   * use it.
+   */
   async #forgetAdmission(id: string): Promise<void> {
     const { links } = this.#ports;
     const link = (await links.all()).find((each) => each.id === id);
@@ -121,7 +135,10 @@ export class Invitations {
     await links.update(id, { text: invitationText(share, network, { from, invitee }) });
   }
 
-  /** Agrees to no price or terms. Anybody can edit the file, so the window asks for consent once it has the signed listing. */
+  /**
+   * Accepts an invitation to a share, without agreeing to any price or terms.
+   * Anybody can edit the file, so the window asks for consent later, once it has the signed listing.
+   */
   async accept(id: string, profile: string): Promise<{ shareId: string }> {
     const { profiles, links, installation } = this.#ports;
     await this.admit(id, profile);
@@ -134,7 +151,10 @@ export class Invitations {
     return { shareId };
   }
 
-  /** The vault demands the code unless it knows the maker, so it comes before the admission is sent. */
+  /**
+   * Accepts an invitation to supply a fleet. The vault requires the maker's code unless it already knows the maker, so the vault must
+   * accept the invitation before the admission is sent.
+   */
   async supply(id: string, profile: string): Promise<{ supplyId: string }> {
     const { profiles, links, installation } = this.#ports;
     const { text, code } = await this.#require(id);
@@ -156,7 +176,7 @@ export class Invitations {
     return { ...checked, share: claimedSeal(share) };
   }
 
-  /** Like {@link accept}, it agrees to no price or terms. */
+  /** Adds the feed of an invitation to a fleet, as one machine. Like {@link accept}, this agrees to no price or terms. */
   async addMachine(profile: string, invitation: string, machine: NamedMachine): Promise<{ shareId: string | null }> {
     const { profiles, delegates } = this.#ports;
     const { share } = readInvitation(invitation);
@@ -184,12 +204,15 @@ export class Invitations {
     });
   }
 
-  /** Returns the text of a fleet's invitation, with which that gateway needs no code and is no second use. */
+  /**
+   * Returns the text of a fleet invitation, signed for one of the profile's gateways.
+   * The gateway can accept it without the maker's code, and this does not count as a second use of the invitation.
+   */
   async signedForGateway(profile: string, request: RequestOf<'supply.handOver'>): Promise<string> {
     return (await this.#ask(await this.#ports.profiles.startVault(profile), 'supply.handOver', request)).invitation;
   }
 
-  /** The vault keeps its invitation, so a later delegate gets it too. */
+  /** Gives the delegate the fleet invitations that it does not have yet. The vault keeps them, so a later delegate can get them too. */
   async #handOverSupplies(profile: string, vault: string): Promise<void> {
     const { delegates, installation } = this.#ports;
     const ready = (await this.#ask(vault, 'supply.list', {})).filter(({ state }) => state === 'delegated');
@@ -201,7 +224,10 @@ export class Invitations {
       await this.#ask(service, 'supply.accept', await this.#ask(vault, 'supply.handOver', { supply: supplyId, delegate }));
   }
 
-  /** Hands over when a vault reports a change of its shares. After a failure, the window tries again and shows the error. */
+  /**
+   * Handles a service's event: runs {@link handOver} when a vault reports that its shares have changed.
+   * A failure is only logged, because the window tries again and shows the error.
+   */
   hear(service: string, value: unknown): void {
     if (!events['data.changed'].safeParse(value).data?.topics.includes('shares')) return;
     const profile = this.#ports.installation.state.profiles.find(({ id }) => vaultId(id) === service);
@@ -224,7 +250,10 @@ export class Invitations {
     return found;
   }
 
-  /** That of a fleet needs its code, because its network may be contacted next. */
+  /**
+   * Returns the text of a pending invitation.
+   * For a fleet invitation, the user must have entered the maker's code, because the caller may contact its network next.
+   */
   async #textOf(id: string): Promise<string> {
     const { kind, text, code } = await this.#require(id);
     if (kind === 'fleet-invitation') requireMakerCode(readFleetInvitation(text).fleet.maker, code);

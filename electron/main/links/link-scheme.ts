@@ -10,9 +10,9 @@ export function linkAmong(argv: readonly string[]): string | undefined {
   return argv.find((argument) => argument.startsWith(`${linkScheme}:`));
 }
 
-/** Returns the absolute path of an invitation. A Linux desktop may pass a `file:` URL. */
+/** Returns the absolute path of the invitation file in `argv`, if there is one. A Linux desktop may pass a `file:` URL. */
 export function invitationAmong(argv: readonly string[], workingFolder: string): string | undefined {
-  // This file loads before the first paint, so it does not import the extensions with the invitations' schemas.
+  // The file extensions are repeated here, because importing them would load the invitations' schemas and delay the window's first paint.
   const file = argv.find((argument) => !argument.startsWith('-') && /\.vouchsafe-(?:share|invitation)$/i.test(argument));
   if (file === undefined) return undefined;
   try {

@@ -14,10 +14,13 @@ import { localId } from '../../../core/operations/shapes.ts';
 import type { SystemKeychain } from '../lock/sealing-key.ts';
 import { newLocalId } from '../services/tasks.ts';
 
-/** Any web page can open links, so they never displace invitations. */
+/** The limit applies to each kind separately. Any web page can open links, so a flood of links must not push out invitations. */
 const PER_KIND_MAX = 10;
 
-/** An `invitation` is one to a share. One to a fleet has its `code` once the user has typed the right one. */
+/**
+ * The kind `invitation` means an invitation to a share.
+ * A `fleet-invitation` gets its `code` once the user has typed the correct maker's code.
+ */
 const pendingLink = z.object({
   id: localId,
   kind: z.enum(['link', 'invitation', 'network-invitation', 'fleet-invitation']),
@@ -90,7 +93,7 @@ export class PendingLinks {
       const text = 'plain' in content ? content.plain : await (await this.#ports.keychain()).open(Buffer.from(content.sealed, 'base64'));
       return z.array(pendingLink).parse(JSON.parse(text));
     } catch {
-      // The error may quote a link's secret. The user still has the mail, and can open it again.
+      // Do not log the error itself, because it may quote a link's secret. The user can open the original link or file again.
       this.#ports.log('the waiting links are unreadable: the file is damaged, or the keychain has changed');
       return [];
     }

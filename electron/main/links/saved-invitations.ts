@@ -1,6 +1,7 @@
 /**
- * Puts an admission into a share's invitation, and remembers what each saved file carries.
- * Invariant: the admission's secret goes only from the operator's process to the home that writes the file.
+ * Keeps track of the invitation files that the user saves for shares. If this app runs the network, a file can carry an admission, a secret
+ * with which the partner joins without waiting for approval. This module creates those admissions, and withdraws the unused ones later.
+ * Invariant: an admission's secret goes only from the operator's process to the home that writes the file.
  */
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../core/operations/operator.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -21,7 +22,10 @@ interface SavedFile {
   readonly networkCode: string;
 }
 
-/** Returns the network's codes in a share's files, newest first. The code changes with the signer of the network file. */
+/**
+ * Returns the network codes in a share's saved invitation files, newest first.
+ * There can be several, because the code changes when the network file gets a new signer.
+ */
 export function networkCodesOf({ state }: Ports['installation'], shareId: string): string[] {
   const files = state.savedInvitations.filter((file) => file.shareId === shareId);
   return [...new Set(files.map(({ networkCode }) => networkCode).reverse())];
@@ -34,7 +38,7 @@ export class SavedInvitations {
     this.#ports = ports;
   }
 
-  /** Whether an earlier file of the share admits a newcomer. */
+  /** Returns whether any invitation file saved for this share carries an admission. */
   admits(shareId: string): boolean {
     return this.#admissionsOf(shareId).length > 0;
   }
@@ -75,7 +79,10 @@ export class SavedInvitations {
     return saved;
   }
 
-  /** A failure must not hide the result of the owner's step. The admission then stays under Members until it expires. */
+  /**
+   * Withdraws those of the given admissions that are still unused. A failure is only logged, so it does not hide the result of the user's
+   * action. The admission then stays on the Members screen until it expires.
+   */
   async withdraw(profile: string, admissionIds: readonly string[]): Promise<void> {
     const { networkId } = this.#ports.installation.profile(profile);
     if (networkId === null || admissionIds.length === 0) return;

@@ -44,7 +44,7 @@ export class Lock {
   readonly #installation: Installation;
   readonly #ports: LockPorts;
   #key: Uint8Array | undefined;
-  /** The same key, during {@link startUnattended}. */
+  /** Holds the sealing key during {@link startUnattended}, while the app still counts as locked. */
   #startKey: Uint8Array | undefined;
   /** The number of wrong passphrases since the last correct one, counted across all windows. */
   #wrong = 0;
@@ -71,7 +71,7 @@ export class Lock {
     return new Uint8Array(this.#key);
   }
 
-  /** Works like {@link key}, and also during {@link startUnattended}. Only for services that outlive the lock. */
+  /** Like {@link key}, but also works during {@link startUnattended}. Use it only for services that may run while the app is locked. */
   serviceKey(): Uint8Array {
     return this.#startKey === undefined ? this.key() : new Uint8Array(this.#startKey);
   }
@@ -136,7 +136,10 @@ export class Lock {
     });
   }
 
-  /** Starting over needs no secret. It is refused only if unlocking needs none either. */
+  /**
+   * Returns whether the user may replace the locked installation with an empty one. That needs no secret.
+   * It is refused if the keychain alone can unlock the app, because the key is then not lost.
+   */
   async mayStartOver(): Promise<boolean> {
     if (this.state !== 'locked') return false;
     return this.#installation.state.keychain.mode !== 'keychain' || !(await this.#systemOpens());
@@ -240,7 +243,7 @@ export class Lock {
     let failure: unknown;
     const given = await this.#ports.ask({ kind: 'unlock', offersRecovery }, async (text) => {
       try {
-        // No passphrase is empty. The prompt's button for a forgotten passphrase sends that text.
+        // The prompt's button for a forgotten passphrase submits an empty text, which is never a valid passphrase.
         if (offersRecovery && text === '') throw forgotten();
         await this.#ports.wait(tryDelayMs(this.#wrong));
         key = await openKey(system, this.#ports.sealing, record, text);

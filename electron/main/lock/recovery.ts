@@ -1,6 +1,7 @@
 /**
- * Finds the sealing key for a user who has lost the passphrase or the keychain (docs/spec/app.md, "Recovery").
- * A short-lived process checks the recovery phrase or the backup against the spare keys. This module writes nothing.
+ * Recovers the sealing key, which encrypts all of the app's secrets, for a user who has lost the passphrase or the keychain
+ * (docs/spec/app.md, "Recovery"). Homes store spare keys: encrypted copies of the sealing key that the recovery phrase or a backup can
+ * open. A short-lived process tries to open them. This module writes nothing.
  */
 
 import { existsSync } from 'node:fs';
@@ -21,7 +22,10 @@ export interface RecoveryPorts {
   readonly installation: Installation;
   readonly places: UserPlaces;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
-  /** Returns null if the secret belongs to none of the homes. */
+  /**
+   * Tries to open the homes' spare keys with a phrase or a backup.
+   * Returns the sealing key, or null if the secret belongs to none of the homes.
+   */
   openSpare(request: SpareRequest): Promise<Uint8Array | null>;
 }
 
@@ -38,7 +42,10 @@ export class Recovery {
     return { phrase: has('phrase'), backup: has('backup') };
   }
 
-  /** Asks until the phrase is that of a profile on this computer. @throws an AbortError if the user cancels */
+  /**
+   * Asks for a recovery phrase until it matches a profile on this computer, and returns the sealing key.
+   * @throws an AbortError if the user cancels
+   */
   byPhrase(): Promise<Uint8Array> {
     return this.#askFor({ kind: 'enter-phrase' }, async (phrase) => {
       const found = (await phraseProblem(phrase)) ?? (await this.#ports.openSpare({ homes: this.#homes(), phrase }));
@@ -46,7 +53,10 @@ export class Recovery {
     });
   }
 
-  /** Asks for the backup's passphrase. The backup's data is not used. @throws AppError `BACKUP_NOT_FROM_HERE`, or an AbortError */
+  /**
+   * Asks for a backup's passphrase, and returns the sealing key. The backup's data is not restored.
+   * @throws AppError `BACKUP_NOT_FROM_HERE`, or an AbortError
+   */
   byBackup(file: string): Promise<Uint8Array> {
     return this.#askFor({ kind: 'backup-passphrase', fresh: false }, async (passphrase) => {
       try {
@@ -60,7 +70,10 @@ export class Recovery {
     });
   }
 
-  /** `open` returns the key, or a problem that the user can correct. An error closes the prompt. */
+  /**
+   * Prompts for a secret, and passes each input to `open`. `open` returns the key, or a message that lets the user correct the input.
+   * If `open` throws, the prompt closes.
+   */
   async #askFor(purpose: SecretPurpose, open: (text: string) => Promise<Uint8Array | LocalizedText>): Promise<Uint8Array> {
     let key: Uint8Array | undefined;
     let failure: unknown;
@@ -79,7 +92,10 @@ export class Recovery {
     throw failure ?? cancelled();
   }
 
-  /** Only listed homes count. A folder from before "Start over" has another sealing key. */
+  /**
+   * Returns the homes that the installation lists.
+   * Folders left from before "Start over" are excluded, because they have another sealing key.
+   */
   #homes(): string[] {
     const { installation, places } = this.#ports;
     const { profiles, networks } = installation.state;

@@ -70,7 +70,10 @@ export class JoinedValidators {
     return whileMaking(places.validator(id), make, () => services.stop(serviceId(id)));
   }
 
-  /** @throws AppError `VALIDATOR_UNKNOWN`, `SERVICE_*` */
+  /**
+   * Waits until the validator has synced the chain up to block `height`, and returns its URL.
+   * @throws AppError `VALIDATOR_UNKNOWN`, `SERVICE_*`
+   */
   async follow(
     { validatorId, height }: RequestOf<'validator.follow'>,
     { signal, onProgress }: CallContext,
@@ -119,7 +122,7 @@ export class JoinedValidators {
   async startWanted(): Promise<void> {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) return;
-    // Each service's state shows its error.
+    // Failures are not reported here, because each service's state shows its error.
     await Promise.allSettled(installation.state.validators.filter(({ wanted }) => wanted).map(({ id }) => this.start(id)));
   }
 

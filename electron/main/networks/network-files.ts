@@ -48,12 +48,15 @@ export async function readNetworkText(path: string): Promise<string> {
   }
 }
 
-/** Reads a chosen network file or validator file. An invitation serves as its network's file. */
+/** Reads a network file or validator file that the user chose. If the file is an invitation, returns the network file embedded in it. */
 export async function readChosenText(path: string): Promise<string> {
   return readJoiningFile(await readNetworkText(path)).network;
 }
 
-/** @throws AppError `NETWORK_FILE_*` */
+/**
+ * Verifies a network file, and returns the summary that the window shows.
+ * @throws AppError `NETWORK_FILE_*`
+ */
 export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.readNetwork'>> {
   const { network, signer } = await networkOf(text);
   return {

@@ -1,6 +1,8 @@
 /**
- * Manages the networks that this installation runs. Each group of validators, the PKG, each proxy and the operator's service run in
- * separate processes. A network starts when the app is unlocked, and runs until the user stops the network or the app quits.
+ * Creates, starts and stops the networks that this app hosts. Each part of a network runs in its own process: each group of validators, the
+ * authority that admits members (PKG), each storage node (proxy), and the operator's service. A network's folder holds either these single
+ * services, or a node, which bundles one company's services (node-services.ts). A network starts when the app is unlocked, and runs until
+ * the user stops it or the app quits.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +34,7 @@ export interface NetworkPorts {
   readonly installation: Installation;
   readonly places: UserPlaces;
   key(): Uint8Array;
-  /** The same key, for the services that outlive the lock. */
+  /** Like `key`, returns the key that encrypts the app's secrets. Use it for services that may run while the app is locked. */
   serviceKey(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
   /** Called after a version 1 network has been upgraded and its services have started with the new network file. */
@@ -45,7 +47,7 @@ export interface NetworkPorts {
   log(line: string): void;
 }
 
-/** Gets the id of the operator's service. */
+/** A step that calls the operator's service, whose id it receives. */
 type OperatorStep = (operator: string) => Promise<unknown>;
 
 const savedBackup = z.object({ savedAtMs: z.int() });
@@ -78,7 +80,9 @@ export class Networks {
     });
   }
 
-  /** Creates and starts a node with a network of this one company. A failed creation leaves no files. */
+  /**
+   * Creates and starts a network that this company runs alone, as one node. Returns the network's id. A failed creation leaves no files.
+   */
   async host(node: OperatorRequest<'ownNetwork.foundNode'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
     const id = newLocalId();
@@ -94,8 +98,9 @@ export class Networks {
   }
 
   /**
-   * Creates and starts a network of single services, as for the sample. `plan.tls` holds file paths, not the window's file tokens.
-   * A failure leaves no files. With other founders, this creates the company's node and proposes the founding.
+   * Creates and starts a network of separate services without a node, such as the sample network.
+   * If `plan.founding` names other companies, creates this company's node instead, and proposes to found the network together.
+   * `plan.tls` holds file paths, not the window's file tokens. A failure leaves no files.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
@@ -147,7 +152,7 @@ export class Networks {
     return this.#createCompany('ownNetwork.initAuthority', plan);
   }
 
-  /** A failure leaves no files. */
+  /** Creates and starts a node or an authority that has not joined a network yet. A failure leaves no files. */
   async #createCompany(method: string, plan: { readonly name: string }, finish?: OperatorStep): Promise<string> {
     const { services, places } = this.#ports;
     const id = newLocalId();
@@ -162,7 +167,7 @@ export class Networks {
     return id;
   }
 
-  /** Turns a network's folder into a node. The services start again in any case. */
+  /** Converts a network's folder into a node. The services are stopped for this, and start again even if the conversion fails. */
   async becomeNode(id: string, { staysAlone, ...node }: Omit<RequestOf<'ownNetwork.becomeNode'>, 'networkId'>): Promise<void> {
     const { services, installation } = this.#ports;
     const conversion = staysAlone ? 'ownNetwork.foundNode' : 'ownNetwork.initNode';
@@ -171,7 +176,7 @@ export class Networks {
     try {
       await this.#stopServices(id);
       await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node)).catch(withPortAdvice);
-      // Earlier backups lack the node's keys.
+      // Earlier backups lack the node's keys, so the app must ask for a new backup.
       installation.updateNetwork(id, { lastBackupAtMs: null });
     } finally {
       await this.start(id).finally(() => {
@@ -182,7 +187,7 @@ export class Networks {
     }
   }
 
-  /** Stops the operator's process afterwards, because `step` may leave the keys of services in its memory. */
+  /** Runs `step` in the operator's process. Stops that process afterwards, because `step` may leave the keys of services in its memory. */
   async #inNewOperator(id: string, step: OperatorStep): Promise<void> {
     const { services } = this.#ports;
     try {
@@ -369,7 +374,7 @@ export class Networks {
       for (const { id } of installation.state.networks) this.#catchUp(id);
       return;
     }
-    // Each service's state shows its error.
+    // Failures are not reported here, because each service's state shows its error.
     await Promise.allSettled(installation.state.networks.filter(({ wanted }) => wanted).map(({ id }) => this.start(id)));
   }
 
@@ -385,7 +390,7 @@ export class Networks {
    */
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
-    // A backup asks a node's validators directly.
+    // A node needs no copy from here, because its backup gets the ledger directly from the node's validators.
     if (this.#isNode(id)) return false;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
     const { authority } = (await networkOf(await this.networkFile(id))).network;
@@ -492,7 +497,7 @@ export class Networks {
       if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
       // Earlier backups lack the authority's new share, so the app asks for a new backup.
       if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
-      // A lone company makes and approves every proposal itself, so none is news.
+      // A company that runs the network alone makes and approves every proposal itself, so it needs no notification.
       if (event === 'approval-needed' && holdsLoneNode(places.network(id))) return;
       this.#ports.onEvent(service, event, value);
     };
@@ -538,7 +543,10 @@ function networkFileIn(home: string): string {
   return networkFolders(home, { proxies: 0, groups: [] }).networkFile;
 }
 
-/** Rethrows an error. The advice about a port names flags, which the app lacks. */
+/**
+ * Rethrows an error.
+ * For an error about a port, replaces the advice, because the original names command-line flags that the app does not have.
+ */
 function withPortAdvice(error: unknown): never {
   if (!isAppError(error) || (error.code !== 'SERVICE_PORT_TAKEN' && error.code !== 'SERVICE_NOT_LISTENING')) throw error;
   const remedy =

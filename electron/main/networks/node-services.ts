@@ -1,6 +1,7 @@
 /**
- * Describes the processes of a company's node: its manager, and one for each role.
- * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
+ * Defines the processes with which the app runs a node, which is one company's part of a network. There is a manager, and one process for
+ * each role: the front (the port to which members connect), the validators, the authority and the storage. Only the manager gets the app's
+ * master key, the sealing key. The manager gives each role the keys of its own folders, so a role can restart while the app is locked.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,18 +18,21 @@ interface NodePorts {
   onEvent(service: string, event: string, value: unknown): void;
 }
 
-/** The node's own module would load cryptography into the main process. */
+/**
+ * Returns whether `home` is a node's folder.
+ * We do not import this check from the node's module, which would load cryptography into the main process.
+ */
 export function holdsNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
 }
 
-/** Like `isAloneIn` in the node's own module. */
+/** Returns whether `home` holds a node that runs its network without other companies. This repeats `isAloneIn` from the node's module. */
 export function holdsLoneNode(home: string): boolean {
   const file = join(home, 'validators', 'founded.json');
   return existsSync(file) && z.object({ isAlone: z.literal(true) }).safeParse(tryParseJson(readFileSync(file, 'utf8'))).success;
 }
 
-/** Returns the folders of the nodes whose members' port is open. */
+/** Returns the folders of the nodes that members can reach now, because their front is running. */
 export function runningNodes(services: Pick<Services, 'views'>, places: UserPlaces): string[] {
   const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
   return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));

@@ -1,6 +1,7 @@
 /**
- * Watches the local networks, also while the app is locked. It records which parts were down during the last day.
- * It notifies the user of a failed part, a nearly used quota, and a backup that failed or is overdue.
+ * Monitors the networks that this app hosts, even while the app is locked.
+ * It records which of their parts (validators, authority, storage nodes) were down during the last day.
+ * It notifies the user of a failed part, a nearly used storage quota, and a backup that failed or is overdue.
  */
 
 import { existsSync } from 'node:fs';
@@ -65,7 +66,7 @@ export function watchNetworks(ports: WatchPorts): void {
 
 function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
   const isNode = holdsNode(places.network(id));
-  // Nobody reaches a node's authority or storage without its front.
+  // A node's authority and storage are reached through its front process, so they count as down while the front is down.
   const front = isNode ? services.stateOf(`front-${id}`) : 'running';
   const numbered = (kind: NetworkPart['kind'], length: number) => Array.from({ length }, (_, index) => ({ kind, number: index + 1 }));
   return [...numbered('validator', isNode ? 1 : groups.length), ...numbered('pkg', 1), ...numbered('proxy', isNode ? 1 : proxies)].map(
@@ -90,7 +91,7 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
   const parts = partsOf(ports, network);
   const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
   const home = ports.places.network(network.id);
-  // All storage nodes of a company's node share one process.
+  // All storage nodes of a company's node share one process, so ask that process about each of them by index.
   const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
   const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));
   const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({

@@ -1,4 +1,9 @@
-/** Gives a profile's delegate the copies that it sells, and keeps both homes in step (docs/spec/app.md, "Selling while locked"). */
+/**
+ * Lets a profile keep selling datasets while the app is locked (docs/spec/app.md, "Selling while locked").
+ * Locking stops the vault, the process that holds the profile's keys and datasets.
+ * The delegate, a background process with its own home, can keep running, so it gets a copy of each dataset that it should sell.
+ * This module hands over and deletes those copies, and keeps the records of both homes consistent.
+ */
 import { createKeyedQueue } from '../../../core/base/task-queue.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { Copied } from '../../../core/services/member/data/datasets/copy-records.ts';
@@ -24,14 +29,16 @@ interface Sale {
 export class Copies {
   readonly #ports: CopyPorts;
   readonly #mutexOf = createKeyedQueue<string>();
-  /** The sales that the delegate may not report yet. */
+  /** The sales that are being set up, and may therefore be missing from the delegate's reports. */
   readonly #starting = new Set<Sale>();
 
   constructor(ports: CopyPorts) {
     this.#ports = ports;
   }
 
-  /** Lists the profile's datasets that a delegate has or had. It does not wait for the delegate. */
+  /**
+   * Lists the profile's datasets of which a delegate has or had a copy. Only the vault is asked, so this does not wait for the delegate.
+   */
   list(profile: string): Promise<Copied[]> {
     return this.#askVault(profile, 'copiedDatasets', {});
   }
@@ -40,7 +47,7 @@ export class Copies {
   async sell<Result>(profile: string, sale: Sale, { signal }: CallContext, publish: () => Promise<Result>): Promise<Result> {
     this.#starting.add(sale);
     try {
-      // A deletion must not pass between these two steps.
+      // The mutex prevents a deletion between granting the copy and taking it.
       await this.#mutexOf(profile, async () =>
         this.#askDelegate(profile, 'takeCopy', await this.#askVault(profile, 'grantCopy', sale.datasetId)),
       );
@@ -55,13 +62,19 @@ export class Copies {
     }
   }
 
-  /** Turns "Keep running while locked" on with the owner's consent. Call it first, because the app may lock during a recording. */
+  /**
+   * Turns on the setting "Keep running while locked", which needs the owner's consent.
+   * Call it before {@link sell}, because the app may lock while the dataset is being recorded.
+   */
   keepRunning(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.keepRunning) installation.update({ settings: { ...installation.state.settings, keepRunning: true } });
   }
 
-  /** The delegate stores its decision first. After a crash, no copy of a deleted dataset is therefore on sale. */
+  /**
+   * Deletes the copies of the given datasets, and calls `deleteOwn` to delete the originals.
+   * The delegate stores its decision to delete first, so a crash cannot leave a copy of a deleted dataset on sale.
+   */
   async delete<Result>(profile: string, datasetIds: readonly string[], deleteOwn: () => Promise<Result>): Promise<Result> {
     const copyIds = await this.#mutexOf(profile, () => this.#askDelegate(profile, 'deleteCopies', datasetIds));
     const result = await deleteOwn();
@@ -70,13 +83,16 @@ export class Copies {
     return result;
   }
 
-  /** A home that is put aside must keep no copy, because a later deletion would miss it. */
+  /**
+   * Deletes all of the delegate's copies.
+   * Call it before archiving a delegate's home, because later deletions would miss copies in that home.
+   */
   async deleteAll(profile: string): Promise<void> {
     const datasetIds = (await this.list(profile)).map(({ datasetId }) => datasetId);
     if (datasetIds.length > 0) await this.delete(profile, datasetIds, async () => undefined);
   }
 
-  /** Call this after each unlock. */
+  /** Brings the vault and the delegate of every profile up to date with each other. Call this after each unlock. */
   async reconcileAll(): Promise<void> {
     for (const { id } of this.#ports.installation.state.profiles) {
       if (!this.#ports.delegates.has(id)) continue;
@@ -86,8 +102,9 @@ export class Copies {
   }
 
   /**
-   * Tells each home which readings the other has sealed, or sent without a seal. Only a plan needs that before the first sealed share.
-   * After a failure, a home goes by what it knew before. The vault's datasets thus do not depend on the delegate's process.
+   * Tells each home which readings the other has sent sealed or unsealed, so it can warn before the same readings are sent both ways. If
+   * neither home has a sealed share yet, only the planning of a share needs this exchange. A failure is only logged, and each home keeps
+   * its earlier information, so the vault's datasets stay usable without the delegate's process.
    */
   async exchangeOutlets(profile: string, { isForPlan = false } = {}): Promise<void> {
     if (!this.#ports.delegates.has(profile)) return;
@@ -102,7 +119,10 @@ export class Copies {
     }
   }
 
-  /** Tells the vault what the delegate has. A failure is safe: the datasets go on counting as on sale. */
+  /**
+   * Reports the delegate's copies to the vault, and deletes those that the vault reports as orphans.
+   * A failure is only logged, which is safe, because the datasets then still count as on sale.
+   */
   reconcile(profile: string): Promise<void> {
     return this.#mutexOf(profile, async () => {
       const starting = [...this.#starting].map(({ datasetId }) => datasetId);

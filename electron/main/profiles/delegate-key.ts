@@ -1,4 +1,8 @@
-/** Where a profile's delegate lives, and the key that opens its home. */
+/**
+ * Derives the folder, the key and the service id of a profile's delegate.
+ * The delegate is the background process that runs the profile's sources, feeds and subscriptions.
+ * It can keep running while the app is locked, so it has its own home and key, and never gets the app's master key (the sealing key).
+ */
 import { hkdfSync } from 'node:crypto';
 import { join } from 'node:path';
 

@@ -1,6 +1,7 @@
 /**
- * Manages the profiles' delegates (docs/spec/app.md). A profile's sources, feeds and subscriptions live in its delegate,
- * which is made at first need. With "Keep running while locked", the delegate's process outlives the lock.
+ * Creates, starts and funds the profiles' delegates (docs/spec/app.md). A delegate is a background process with its own home and coins,
+ * which runs a profile's sources, feeds and subscriptions. It is created when it is first needed, and gets its coins from the vault, the
+ * process with the profile's keys. With the setting "Keep running while locked", a delegate continues after the app locks.
  * Invariant: while the app is locked, the main process keeps no key except those that open the running delegates' homes.
  */
 
@@ -38,7 +39,7 @@ export class Delegates {
   readonly #keys = new Map<string, Uint8Array>();
   readonly #making = createQueue();
   readonly #funding = createQueue();
-  /** The sales that their delegates do not report yet. */
+  /** The dataset sales that are being set up. They need coins, but their delegates do not report them yet. */
   readonly #startingSales = new Set<{ readonly profile: string; readonly price: bigint }>();
 
   constructor(ports: DelegatePorts) {
@@ -66,8 +67,8 @@ export class Delegates {
   }
 
   /**
-   * Puts an ended delegate's home aside, without deleting it. The next source or subscription makes a new delegate.
-   * After a crash between the two changes, the app finds the old home again, and the user repeats the step.
+   * Archives the home of a delegate that has ended, by renaming its folder. The next source or subscription creates a new delegate.
+   * If the app crashes before the renaming, it finds the old home again, and the user repeats the step.
    * @throws AppError `DELEGATE_NOT_ENDED`
    */
   replace(profile: string): Promise<void> {
@@ -111,7 +112,10 @@ export class Delegates {
     });
   }
 
-  /** Works like {@link funded} for the sale of a dataset. Its recording can take long, so other changes do not wait for `publish`. */
+  /**
+   * Like {@link funded}, but for the sale of a dataset.
+   * Recording a dataset can take long, so `publish` runs outside the funding queue, where it does not block other changes.
+   */
   async fundedSale<Result>(profile: string, price: bigint, publish: () => Promise<Result>): Promise<Result> {
     const sale = { profile, price };
     this.#startingSales.add(sale);
@@ -134,7 +138,10 @@ export class Delegates {
     await this.#shareName(profile);
   }
 
-  /** The caller needs the outcome of its work. The delegate has at worst too many coins, and the next change corrects that. */
+  /**
+   * Takes back the delegate's surplus coins. A failure is only logged, so it does not hide the result of the caller's work.
+   * At worst the delegate keeps too many coins until the next change.
+   */
   #returnSurplus(profile: string): Promise<void> {
     return this.#balance(profile, null).catch((error: unknown) => this.#ports.log(`no coins returned: ${viewOfError(error).code}`));
   }
@@ -148,7 +155,7 @@ export class Delegates {
     const delegate = await this.of(profile);
     const vault = await profiles.startVault(profile);
     const own = await this.#viewOf(profile);
-    // An ended delegate gets no coins. Its own answer tells the user why it cannot trade.
+    // A delegate that has ended gets no coins. No error is needed here, because the delegate itself reports why it cannot trade.
     if (own?.state !== 'working') return;
     const starting = [...this.#startingSales].filter((sale) => sale.profile === profile).map(({ price }) => price);
     const now = {
@@ -167,7 +174,7 @@ export class Delegates {
     return this.#ports.services.call(service, name, request);
   }
 
-  /** Every step is safe to repeat, and the installation file names the delegate only after the last one. */
+  /** Creates a profile's delegate. Every step is safe to repeat, and the installation file lists the delegate only once it has started. */
   async #make(profile: string): Promise<void> {
     if (this.#isNoted(profile)) return;
     const { services, installation } = this.#ports;
@@ -179,14 +186,16 @@ export class Delegates {
 
   async #grant(profile: string): Promise<unknown> {
     const vault = await this.#ports.profiles.startVault(profile);
-    // A profile that is restored from its phrase has a new id. It therefore never shares a delegate with the lost computer.
+    // The delegate's name includes the profile's id.
+    // A profile restored from its phrase has a new id, so it never shares a delegate with the lost computer.
     const request = { name: `App ${profile.slice(0, 8)}`, coins: String(await this.#reserve(vault)) };
     return this.#ports.services.call(vault, 'grantDelegate', request);
   }
 
   /**
-   * Gives the delegate the name of the first pseudonym, which funds it. A failure must not stop sources or feeds.
-   * The settings then show that the name is missing, and the next price or budget tries again.
+   * Requests for the delegate the same public name that the profile's first pseudonym has, which is the account that funds it.
+   * A failure must not stop sources or feeds, so it is only logged.
+   * The settings then show that the name is missing, and the app retries when the user next enters a price or budget.
    */
   async #shareName(profile: string): Promise<void> {
     const { installation, profiles, log } = this.#ports;
@@ -213,7 +222,10 @@ export class Delegates {
     return this.#ports.installation.profile(profile).delegate !== null;
   }
 
-  /** A whole home that the installation file does not name came with a backup, or the app ended just after making it. */
+  /**
+   * Returns whether a complete delegate's home exists on disk.
+   * The installation file may not list it yet, if it came from a backup or if the app exited just after creating it.
+   */
   #hasHome(profile: string): boolean {
     return existsSync(join(delegateHome(this.#ports.places.profile(profile)), 'identity.sealed'));
   }

@@ -1,4 +1,8 @@
-/** Adds a gateway: a delegate whose home the user moves to another computer. Its passphrase goes from the secret window to the vault. */
+/**
+ * Prepares a gateway, an unattended computer that runs sources and feeds for a profile. The gateway gets a delegate's home: a folder with
+ * one of the profile's pseudonyms, but without the recovery phrase. The user moves that folder to the other computer. Its passphrase goes
+ * from the secret window to the profile's vault process, which creates the folder.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app } from 'electron';
@@ -24,6 +28,7 @@ export interface GatewayPorts {
   words(message: LocalizedText): string;
 }
 
+/** Asks for a folder and a passphrase, and creates the gateway's home there, with a README. Returns null if the user cancels. */
 export async function addGateway(ports: GatewayPorts, request: RequestOf<'profile.addGateway'>): Promise<ResponseOf<'profile.addGateway'>> {
   const { services, profiles, dialogs, words } = ports;
   const vault = await profiles.vault();
@@ -45,7 +50,10 @@ export async function addGateway(ports: GatewayPorts, request: RequestOf<'profil
   return { path: home, isLocalNetwork: reach === null };
 }
 
-/** An unattended computer keeps its passphrase in a file, so that passphrase must not unlock the app. */
+/**
+ * Asks for the gateway's passphrase, and returns null if the user cancels.
+ * The app's own passphrase is refused, because an unattended computer keeps its passphrase in a file.
+ */
 async function newPassphrase({ askSecret, lock }: GatewayPorts): Promise<string | null> {
   let passphrase: string | null = null;
   const isGiven = await askSecret({ kind: 'gateway-passphrase' }, async (text) => {

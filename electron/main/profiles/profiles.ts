@@ -82,7 +82,7 @@ export interface NewProfile {
 /** What the user has typed into the form of a new profile. */
 export type Newcomer = Omit<RequestOf<'profile.create'>, 'network'>;
 
-/** A chosen file, a network of this installation, or the content of an invitation. */
+/** Where a new profile's network file comes from: a chosen file, a network that this app hosts, or an invitation. */
 type NetworkSource =
   { readonly file: string } | { readonly own: string } | { readonly text: string; readonly admission: Admission | undefined };
 
@@ -258,7 +258,10 @@ export class Profiles {
     return id;
   }
 
-  /** Gives a restored profile its application. What the network knows counts for more than what the user has typed. */
+  /**
+   * Recovers a restored profile's membership application from the network, and returns the profile's name and roles.
+   * If the network knows no application, applies with the details that the user typed.
+   */
   async #resume(vault: string, profile: NewProfile | KnownProfile): Promise<Pick<NewProfile, 'name' | 'roles'>> {
     const { services } = this.#ports;
     const known = knownResponse.parse(await services.call(vault, 'resumeApplication', {}));
@@ -292,7 +295,10 @@ export class Profiles {
     }
   }
 
-  /** Asks for a further role for the active profile. As for joining, an installation that runs the network gives its own approval. */
+  /**
+   * Applies for an additional role for the active profile.
+   * If this installation runs the network, it also approves the role as the operator.
+   */
   async addRole(role: RoleName, context: CallContext): Promise<RoleRequestView> {
     const { installation, services, networks } = this.#ports;
     const { id, networkId } = installation.profile(this.activeId());

@@ -1,5 +1,6 @@
 /**
- * Fills the sample network's catalogue: Ada's dataset gets a price, and her sample machine gets a feed.
+ * Fills the catalogue of the network that "Try with sample data" creates.
+ * The dataset of the sample's owner, Ada, gets a price, and her simulated machine gets a feed.
  * This happens when the user first opens the catalogue or the feeds, so it slows neither the set-up nor the first trade.
  */
 import type { ResponseOf } from '../../../core/operations/table.ts';
@@ -29,7 +30,7 @@ const periodPrice = 10n ** 17n;
 /** A failed set-up is repeated no sooner than this, because the window repeats its calls often. */
 const retryMs = 60_000;
 
-/** Returns a function that hears of each call of the window, and starts the set-up when it is due. */
+/** Returns a listener for the window's calls. It starts filling the catalogue at the first call that lists the catalogue or the sources. */
 export function sampleMarket(ports: SampleMarketPorts): (name: ChannelName) => void {
   const { installation, tasks } = ports;
   const notBeforeMs = new Map<string, number>();
@@ -46,7 +47,7 @@ export function sampleMarket(ports: SampleMarketPorts): (name: ChannelName) => v
   };
 }
 
-/** Safe to repeat. */
+/** Sets up the sample feed and the sample listing. It is safe to call this again after a failure. */
 async function fill(ports: SampleMarketPorts, owner: string, context: CallContext): Promise<void> {
   const { services, installation, delegates, window } = ports;
   const notify = () => window.notify('data.changed', { topics: ['catalogue', 'listings', 'sources', 'feeds', 'people'] });
@@ -61,7 +62,7 @@ async function fill(ports: SampleMarketPorts, owner: string, context: CallContex
   notify();
 }
 
-/** Leaves the dataset alone if the user has renamed or deleted it, or has given it a price. */
+/** Lists the sample dataset for sale, unless the user has renamed it, deleted it, or already given it a price. */
 async function listDataset({ services, profiles }: SampleMarketPorts, owner: string, context: CallContext): Promise<void> {
   const vault = await profiles.startVault(owner);
   const { items } = await services.call<ResponseOf<'dataset.list'>>(vault, 'dataset.list', {});

@@ -94,7 +94,7 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   return { owner, consumer };
 }
 
-/** Asks for the owner's name, confirms it as the operator, and publishes it. */
+/** Gives the sample's owner a confirmed company name: requests the name, confirms it as the operator, and publishes it. */
 async function nameOwner(ports: SamplePorts, networkId: string, owner: string): Promise<void> {
   const { services, networks, profiles } = ports;
   const vault = await profiles.startVault(owner);
@@ -117,7 +117,10 @@ export async function showNamesOf(
       await services.call(await profiles.startVault(id), 'person.confirmed', { refresh: true });
 }
 
-/** Writes the sample's first rows to a new file, under titles that say what they hold. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/**
+ * Writes the sample's first rows to a new CSV file with descriptive column titles, and returns its path.
+ * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
+ */
 async function firstRows(folder: string): Promise<string> {
   const lines: string[] = [];
   const input = createReadStream(sampleFile);

@@ -1,17 +1,18 @@
 /**
- * How many coins a profile's delegate needs. The profile tops the delegate up to this amount, and gets back what is above it.
- * Invariant: the amount rises only by what the user has entered. A delegate that reports false budgets gets no more coins.
+ * Computes the working balance of a profile's delegate, the background process that runs feeds and subscriptions from its own account.
+ * The delegate needs coins for fees, deposits and subscription budgets. The profile tops it up to this balance, and takes back any surplus.
+ * Invariant: the balance rises only by what the user has entered, so a delegate that reports false budgets gets no more coins.
  */
 import { roundsToZero } from '../../../core/base/coins.ts';
 import { type FeedView, feedDeposits } from '../../../core/operations/feeds.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { depositOf } from '../../../core/sharing/trade/market.ts';
 
-/** What a delegate says that it has taken on. */
+/** The work for which a delegate needs coins, as the delegate itself reports it. */
 export interface Commitments {
   readonly feeds: readonly Pick<FeedView, 'name' | 'state' | 'price'>[];
   readonly subscriptions: readonly Pick<SubscriptionView, 'subscriptionId' | 'state' | 'budget' | 'spent'>[];
-  /** The prices of its listings and shares of datasets. */
+  /** The prices of the datasets that the delegate has listed or shared. */
   readonly sales?: readonly bigint[];
 }
 
@@ -24,15 +25,22 @@ export type Entered =
 /** One coin, for the network's fees and for feeds that are free. */
 const feeReserve = 10n ** 18n;
 
-/** A profile with few coins gives at most half of them as the reserve. It keeps its allowance, because the delegate gets its own. */
+/**
+ * Returns the fee reserve that a profile with `coins` gives its delegate: one coin, but at most half of the profile's coins.
+ * A profile that has only its small fee allowance gives nothing, because the delegate gets an allowance of its own.
+ */
 export function reserveOutOf(coins: bigint): bigint {
   if (roundsToZero(coins)) return 0n;
   return coins < 2n * feeReserve ? coins / 2n : feeReserve;
 }
 
-/** A deposit returns with its sale, so all datasets share three deposits of the dearest one. */
+/** A deposit is returned after each sale, so all datasets together get enough for three deposits on the most expensive one. */
 const saleDeposits = (price: bigint) => 3n * depositOf({ price });
 
+/**
+ * Returns the reserve plus the coins for all commitments.
+ * The result is capped at the `current` balance (or the reserve, if that is higher) plus the coins for what the user has just `entered`.
+ */
 export function workingBalanceFor(
   current: bigint,
   { feeds, subscriptions, sales = [] }: Commitments,

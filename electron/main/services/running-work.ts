@@ -1,4 +1,8 @@
-/** Knows how much work runs and how much waits, also while the app is locked. Keeps the computer awake while a source runs. */
+/**
+ * Counts the sources, feeds, subscriptions and trades that are running or waiting, for the lock screen and the tray icon.
+ * The counts come from each profile's two processes: the vault, which stops when the app locks, and the delegate, which runs the background
+ * work. This module also keeps the computer awake while a source is collecting readings.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import {
   type AppView,
@@ -53,7 +57,10 @@ export class Collecting {
     installation.update({ waiting: { ...waiting, [profile]: counts } });
   }
 
-  /** Call this after each report, and after each change of a service or a profile. */
+  /**
+   * Starts or stops keeping the computer awake, and reports delegates that keep crashing.
+   * Call this after each report, and after each change of a service or a profile.
+   */
   update(): void {
     const { power, services, onFailing } = this.#ports;
     if (this.#reportsOf('running').some(({ keepsAwake }) => keepsAwake)) {

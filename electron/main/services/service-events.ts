@@ -1,4 +1,8 @@
-/** Handles events from services: task progress, notifications and data changes. */
+/**
+ * Handles the events that service processes send to the main process, and turns them into task updates, system notifications and reloads of
+ * the window's data. Events come from a network's services, from a vault (the process with a profile's keys), or from a delegate (the
+ * process that runs a profile's sources, feeds and subscriptions).
+ */
 import { z } from 'zod';
 import { RateLimiter } from '../../../core/adapters/http/server/rate-limiter.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
@@ -32,7 +36,8 @@ interface Listeners {
 export function eventsOfServices(listeners: Listeners) {
   const { installation, services, tasks, window, words, openNotice } = listeners;
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
-  // A company that joins gets the names of all members at once.
+  // Limits notifications about members' requests to one a minute, because a company that joins a network receives the name requests of all
+  // members at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
   const notifyOperator = (pkg: string, title: LocalizedText, limiter?: RateLimiter): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
@@ -89,9 +94,15 @@ function storeRoles(installation: Installation, profile: string, value: unknown)
   if (roles !== undefined && roles.join() !== installation.profile(profile).roles.join()) installation.updateProfile(profile, { roles });
 }
 
-/** The window can open only these items of a delegate. Its datasets and offers are not among those of the profile. */
+/**
+ * The kinds of a delegate's items that the window can open.
+ * The window cannot open a delegate's datasets and offers, because it knows only those of the profile.
+ */
 const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription', 'share', 'fleet']) }) });
-/** In a notice, the delegate names the profile's dataset instead of its copy. */
+/**
+ * A notice about a listing or share.
+ * The window can open its dataset, because the delegate names the profile's original here, and not its own copy.
+ */
 const aboutSale = z.looseObject({ about: aboutView.extend({ kind: z.enum(['dataset', 'share']) }) });
 const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health', 'listings', 'shares', 'datasets'];
 
@@ -118,7 +129,7 @@ function hearDelegate(
     showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && hidden) });
   }
   if (isLocked() || profile !== installation.state.activeProfile) return;
-  // The window must not go on showing the health that a dead process reported.
+  // After a crash, make the window reload, so it stops showing the health that the dead process last reported.
   if (event === 'ended' && services.stateOf(service) !== 'stopped') window.notify('data.changed', { topics: delegateTopics });
   if (event !== 'changed') return;
   const topics = topicsEvent.safeParse(value).data?.topics.filter((topic) => delegateTopics.includes(topic)) ?? [];

@@ -10,7 +10,10 @@ import { environment, utilityProcesses } from './service-forks.ts';
 /** `log` receives the process's log lines. `handlers` handles the calls that the process makes to the main process. */
 type AskOptions = NonNullable<Parameters<Link['call']>[2]> & { readonly log?: (line: string) => void; readonly handlers?: Handlers };
 
-/** @throws the process's AppError, or `SERVICE_ENDED` */
+/**
+ * Starts the program `kind`, calls `method` in it, and returns the result.
+ * @throws the process's AppError, or `SERVICE_ENDED`
+ */
 export async function askOnce<Result>(
   kind: Parameters<typeof serviceProgram>[0],
   method: string,

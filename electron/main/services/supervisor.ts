@@ -36,7 +36,7 @@ export interface ServicePorts {
 export interface ServicePlan {
   readonly id: string;
   readonly kind: ServiceKind;
-  /** By default, the program has the name of the kind. */
+  /** The program to run. By default, it is the program named after `kind`. */
   readonly program?: 'node-role';
   /** The id of the profile or network that the service belongs to. */
   readonly belongsTo: string | null;
@@ -58,7 +58,7 @@ export interface ServicePlan {
 const deathsMax = 4;
 /** If a service has not stopped after this time, the supervisor kills it. */
 const stopMsMax = 10_000;
-/** How long `reopen` waits for open calls. One of them may wait for a server that is gone. */
+/** How long `reopen` waits for open calls. The wait is limited, because a call may be waiting for a server that is gone. */
 const finishMsMax = 30_000;
 /** The events that services send, apart from log lines. */
 const eventNames = [
@@ -124,7 +124,7 @@ export class Services {
     return this.#services.get(id)?.state ?? 'stopped';
   }
 
-  /** Also true for the short runs between repeated crashes. */
+  /** Returns whether a service cannot start or keeps crashing. This stays true during the short runs between repeated crashes. */
   isFailing(id: string): boolean {
     return this.stateOf(id) === 'failing' || (this.#services.get(id)?.restarter.failures ?? 0) >= deathsMax;
   }

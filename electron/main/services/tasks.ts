@@ -1,6 +1,6 @@
 /**
  * Tracks running, waiting and recent tasks. The window lists them in a side panel, the tasks drawer.
- * A task is either a slow call from a window or a piece of background work in a vault.
+ * A task is either a slow call from a window, or background work in a vault, the process that holds a profile's keys.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -91,13 +91,13 @@ export class Tasks {
     };
     try {
       const result = await work({ id, signal: controller.signal, onProgress });
-      // Queued work is not done. Its entry in the queue takes the place of this task.
+      // If the work was only queued for later, drop the task instead of showing it as done. The window shows the queue entry instead.
       if (queuedResult.safeParse(result).success) this.#tasks.delete(id);
       end('done', null);
       return result;
     } catch (error) {
       const view = viewOfError(error);
-      // The window answers `READINGS_SEALED` with a question, and then starts a new task.
+      // `READINGS_SEALED` is not a failure: the window asks the user for confirmation, and then starts a new task.
       if (view.code === 'CANCELLED' || view.code === 'READINGS_SEALED') end('cancelled', null);
       else if (view.code === 'AUTHORITIES_WAITING') end('proposed', null);
       else end('failed', view);

@@ -53,7 +53,7 @@ const types: Readonly<Record<string, string>> = {
   '.json': 'application/json',
 };
 
-/** Must be called before the app is ready. */
+/** Registers the `app://` scheme. Must be called before Electron's `ready` event. */
 export function declareAppScheme(): void {
   // With a code cache, Chromium compiles the pages' scripts only once, and not at every start.
   const privileges = { standard: true, secure: true, supportFetchAPI: true, codeCache: true };

@@ -28,7 +28,7 @@ const shownMax = 20;
 export function showNotice(ports: NoticePorts, profile: string | null, value: unknown): void {
   const notice = noticeShape.safeParse(value).data;
   if (notice === undefined || !ports.isWanted() || !Notification.isSupported()) return;
-  // Some systems never report that a notification has closed, so the oldest one makes room.
+  // Some systems never report that a notification has closed. So close the oldest one when the limit is reached.
   const [oldest] = shown;
   if (oldest !== undefined && shown.size >= shownMax) {
     shown.delete(oldest);

@@ -1,4 +1,7 @@
-/** Prints a page to PDF. The page runs no scripts, has no bridge and loads nothing. It never touches the disk. */
+/**
+ * Converts an HTML page, such as an account statement, to PDF in a hidden window.
+ * The page runs no scripts, has no access to the main process, and loads no other content. It is never written to disk.
+ */
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';

@@ -52,7 +52,8 @@ export class SecretWindow {
    * @throws AppError `SECRET_WINDOW_BUSY`
    */
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean> {
-    // Quitting closes the open prompt. One that waited behind it would open now, and keep the app alive.
+    // Open no prompt while the app is quitting.
+    // Quitting closes the current prompt, and a queued one would then open and keep the app alive.
     if (this.#isQuitting) return Promise.resolve(false);
     if (this.#question !== undefined) {
       this.#question.window.focus();

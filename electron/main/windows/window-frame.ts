@@ -44,7 +44,10 @@ export interface WindowFrame {
   readonly painted: Promise<void>;
 }
 
-/** Opens the main window at its last position and screen. It is shown at once, because Chromium delays painting in a hidden window. */
+/**
+ * Opens the main window at its last position, on the app screen that it last showed.
+ * The window is shown at once, because Chromium delays painting in a hidden window.
+ */
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
   const place = keptPlace(userData);

@@ -1,6 +1,6 @@
 /**
- * Stores the window's position and screen. They are only a convenience, so read and write errors are ignored.
- * This file imports only Node's built-in modules, because it runs before the window opens and must load quickly.
+ * Saves the main window's position, and the app screen that it shows, for the next start. This is only a convenience, so read and write
+ * errors are ignored. This file imports only Node's built-in modules, because it runs before the window opens and must load quickly.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +33,10 @@ export function keptScreen(userData: string): string {
   return typeof screen === 'string' ? screenIn(screen) : '';
 }
 
-/** The rest of an address names the user's items, which do not belong in an unencrypted file. */
+/**
+ * Returns only the screen's name from a page address.
+ * The rest of the address names the user's items, which do not belong in an unencrypted file.
+ */
 function screenIn(address: string): string {
   return /#\/[a-z-]{1,40}/.exec(address)?.[0] ?? '';
 }

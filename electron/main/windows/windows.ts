@@ -5,7 +5,7 @@ import { type EventName, type EventOf, events } from '../../ipc-contract.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
 import { saveWindowState, smallestWindow } from './window-state-file.ts';
 
-/** After this many page crashes within {@link pageEndsWindowMs}, the app shows a warning before it reloads the page. */
+/** After this many page crashes within {@link pageCrashWindowMs}, the app shows a warning before it reloads the page. */
 const pageEndsMax = 3;
 const pageEndsWindowMs = 60_000;
 

@@ -85,7 +85,8 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
         return viewers.use(folder, (viewer) => viewer[method](asked as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }));
       },
       'readings.prove': async (value) => {
-        // This process outlives the lock, so it must not keep the keys and cells of the tables that the user has looked at.
+        // This call hands over proofs that continue while the app is locked.
+        // So first drop the keys and cells of the tables that the user has viewed.
         await viewers.close('');
         return readings.peerHandlers['readings.prove'](value);
       },

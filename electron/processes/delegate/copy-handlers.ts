@@ -1,4 +1,8 @@
-/** Answers main's calls about the copies that the delegate sells. Windows know only the profile's datasets, so ids are translated here. */
+/**
+ * Handles the main process's calls about dataset copies in a delegate.
+ * The delegate is a profile's background process, and gets copies of datasets so it can sell them while the app is locked.
+ * Each copy has its own id, but the window knows only the originals, so this module translates between the two ids.
+ */
 import type { AboutView } from '../../../core/operations/shapes.ts';
 import type { OperationName } from '../../../core/operations/table.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
@@ -16,7 +20,10 @@ import { copyGrant, datasetIds } from '../../../core/services/member/selling/cop
 import type { Call } from '../../../core/services/member/work/member.ts';
 import { outletHandlers } from '../outlet-handlers.ts';
 
-/** The operations of a vault that main also sends to the delegate. */
+/**
+ * The listing operations.
+ * They normally run in the profile's vault, but the main process also sends them to the delegate for copied datasets.
+ */
 export const listingNames: readonly OperationName[] = [
   'listing.suggest',
   'listing.add',
@@ -34,7 +41,9 @@ async function sourcesIn(kept: ReopeningProgram): Promise<ReadonlyMap<string, st
   return new Map((await inHome(kept, heldCopies)).map(({ datasetId, sourceId }) => [datasetId, sourceId]));
 }
 
-/** Returns a `call` whose listings and shares name the profile's datasets. */
+/**
+ * Wraps `call`, so requests and responses about listings and shares use the ids of the original datasets instead of those of the copies.
+ */
 export function withProfileIds(kept: ReopeningProgram, call: Call): Call {
   return async (name, request, caller) => {
     if (!name.startsWith('listing.') && !name.startsWith('share.')) return call(name, request, caller);
@@ -45,7 +54,7 @@ export function withProfileIds(kept: ReopeningProgram, call: Call): Call {
   };
 }
 
-/** `response` is a view, a list of views, or a page. */
+/** Replaces the ids of copies with the ids of their originals. `response` is one item, an array of items, or a page of items. */
 function translated(response: unknown, sources: ReadonlyMap<unknown, string>): unknown {
   if (typeof response !== 'object' || response === null) return response;
   if (Array.isArray(response)) return response.map((view) => translated(view, sources));
@@ -53,7 +62,10 @@ function translated(response: unknown, sources: ReadonlyMap<unknown, string>): u
   return 'datasetId' in response ? { ...response, datasetId: sources.get(response.datasetId) ?? response.datasetId } : response;
 }
 
-/** Returns what a window opens for a notice about one of the delegate's datasets. It cannot open a feed's period. */
+/**
+ * Returns the item that the window opens for a notification about one of the delegate's datasets. For a copy, that is the original.
+ * The window cannot open the dataset of a feed's period, so the kind then becomes `membership`.
+ */
 export async function aboutInProfile(kept: ReopeningProgram, about: AboutView): Promise<AboutView> {
   const id = (await sourcesIn(kept)).get(about.id);
   return id === undefined ? { ...about, kind: 'membership' } : { ...about, id };

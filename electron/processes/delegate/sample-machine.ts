@@ -1,6 +1,6 @@
 /**
- * The sample network's machine. It replays the sample readings with today's times, and sends them to an ordinary source
- * through InfluxDB's write API, as Telegraf would. It runs as long as that source exists.
+ * Simulates a machine for "Try with sample data", so the user can try a live feed. It replays the sample readings with today's times, and
+ * sends them to an ordinary source through InfluxDB's write API, as Telegraf would. It runs as long as that source exists.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -103,7 +103,7 @@ export class SampleMachine {
   }
 }
 
-/** Returns the status of the answer, or 0 if the source does not listen. */
+/** Posts readings to the source. Returns the HTTP status, or 0 if the source cannot be reached. */
 async function write(address: string, token: string | null, lines: readonly string[], signal: AbortSignal): Promise<number> {
   const url = `${address.replace(/^influx:/, 'http:')}/api/v2/write?precision=ms`;
   try {

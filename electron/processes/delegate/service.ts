@@ -1,8 +1,8 @@
 /**
- * Runs a profile's sources, feeds, subscriptions and copies on sale in a home of their own (docs/spec/delegates.md).
- * Invariant: this process never gets the sealing key, the recovery phrase or a key of the profile.
- * It may outlive the lock, so it works on its tables itself, and starts its own prover.
- * For a newer network file, it reopens its program itself. Its sources stay connected meanwhile.
+ * Implements a profile's delegate: the background process that runs the profile's sources, feeds and subscriptions, and sells copies of its
+ * datasets (docs/spec/delegates.md). The delegate may keep running while the app is locked, so it has its own home, processes its tables
+ * itself, and starts its own prover. When a newer network file arrives, it reopens its program without disconnecting the sources.
+ * Invariant: this process never gets the app's sealing key, the recovery phrase or a key of the profile.
  */
 
 import { z } from 'zod';
@@ -22,7 +22,7 @@ import { aboutInProfile, copyHandlers, listingNames, withProfileIds } from './co
 import { SampleMachine } from './sample-machine.ts';
 
 const configShape = homeConfig.extend({
-  /** What the profile's vault has granted. With it, the process first creates the home. */
+  /** The keys and identity that the profile has granted to a new delegate. If this is set, the process first creates its home from them. */
   grant: delegateGrantSchema.optional(),
   /** The file of readings that the sample machine replays. */
   sampleFile: z.string().nullable(),
@@ -51,7 +51,7 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
   let hasStarted = false;
   const kept = new ReopeningProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
     if (!hasStarted) throw error;
-    // The supervisor starts a new process.
+    // Report the error and exit, so the supervisor starts a new process.
     main.notify('failed', viewOfError(error));
     setImmediate(() => process.exit(1));
   });

@@ -1,4 +1,7 @@
-/** Runs an operator's program and its background work. The service can start before the network exists, and then creates it. */
+/**
+ * Handles the operator's actions for one network that this app hosts, such as approving members. In the background, it applies changes of
+ * the network file and sends new members their starting coins. The service can start before the network exists, and then creates it.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +34,7 @@ export async function startOperator(config: unknown, surroundings: Surroundings)
   const { signal } = scheduler;
   const { handlers, operator } = openOperatorProgram({ home, lock, signal, peer, network: networkHere, log });
   const changed = () => main.notify('data.changed', { topics: ['operator'] });
-  // The windows reload after every action, because a failed one may have left a proposal.
+  // Wraps a handler so the window reloads after every action. Even a failed action may have created a proposal for the other companies.
   const notifying = (name: OperatorOperation) => (request: never, context: CallContext) =>
     handlers[name](request, context).finally(operatorOperations[name].kind === 'action' ? changed : undefined);
   let followedSerial = 1;

@@ -1,4 +1,7 @@
-/** Writes a gateway's home. The vault does this, so the gateway's keys reach no other process. */
+/**
+ * Creates the home for a gateway, an unattended computer that runs sources and feeds for a profile.
+ * This runs in the vault, the process with the profile's keys, so the gateway's keys reach no other process.
+ */
 import { z } from 'zod';
 import { delegateName } from '../../../core/operations/delegates.ts';
 import { path, wei } from '../../../core/operations/shapes.ts';

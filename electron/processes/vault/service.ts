@@ -1,9 +1,9 @@
 /**
  * The vault is the process that holds one profile's keys and runs the profile's workflows, including those in the background.
- * The vault leaves heavy work and untrusted files to another process, the data process.
- * Invariant: no answer from the vault contains a key of the profile. Only Electron's main process can ask for the recovery phrase,
- * which it shows in a separate window for secrets, or for a delegate's keys and the key of one dataset's folder, which it passes to that
- * delegate's process.
+ * It passes heavy work and untrusted files to the data process.
+ * Invariant: no response from the vault contains a key of the profile. Only Electron's main process can ask for other secrets. It gets the
+ * recovery phrase, to show it in the separate secret window. It also gets the keys of the profile's delegate (the background process for
+ * feeds) and the key of a single dataset's folder, to pass them to that delegate.
  */
 
 import { z } from 'zod';
@@ -118,8 +118,8 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
 }
 
 /**
- * Before the vault stops, asks the data process to finish proving the readings that the agenda's jobs need.
- * In the result, `left` is true if the vault gave the data process any such work.
+ * Before the vault stops, asks the data process to finish the proofs of readings that the vault's unfinished jobs (`agenda`) need.
+ * In the result, `left` is true if the vault handed over any such work.
  */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
   const open = await readingsBeingProved(participant, agenda);

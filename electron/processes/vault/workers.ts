@@ -1,4 +1,7 @@
-/** The vault's client for the data process and the prover. The client sends only the keys that a call needs, never the profile's keys. */
+/**
+ * Lets the vault, the process that holds a profile's keys, run its heavy work in the data process and the prover process.
+ * Each call carries only the keys that it needs, never the profile's keys.
+ */
 
 import { type FolderKeys, HomeFolders } from '../../../core/adapters/datasets/home-folders.ts';
 import type { TableWorker } from '../../../core/adapters/datasets/table-datasets.ts';

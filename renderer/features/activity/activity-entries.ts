@@ -23,7 +23,8 @@ export function activityEntries(activity: readonly ActivityView[]): ActivityEntr
     };
     if (entry.events.length === 0) entries.push(entry);
     entry.events.push(event);
-    // The request and the dataset's record join the first offer that follows them.
+    // Register this entry under the offer's request and dataset too.
+    // Their older events then join the entry of the first offer that followed them.
     if (offerId !== null) for (const id of [offerId, datasetId, requestId]) if (id !== null) trades.set(id, entry);
   }
   return entries;

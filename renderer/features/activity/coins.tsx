@@ -8,7 +8,7 @@ import { Amount, Figures, formatCoins, Total, usePersonName } from '../../ui/ind
 import { balanceOf } from '../earnings/money.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 
-/** A transfer of coins causes no event, so a screen that shows a balance asks again. */
+/** Screens that show a balance must poll it, because a transfer of coins causes no event. */
 export const balancePolling = { everyMs: 15_000 };
 
 export function Coins() {

@@ -1,4 +1,7 @@
-/** The title of a history entry. If an event has no UI text, its Solidity name is shown instead. */
+/**
+ * Gives the entries on the Activity screen their translated titles. Each entry stands for events of the smart contracts.
+ * If an event has no UI text, its Solidity name is shown instead.
+ */
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
 import english from '../../texts/en/activity.json' with { type: 'json' };

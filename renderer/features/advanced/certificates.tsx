@@ -1,4 +1,7 @@
-/** Replaces the certificates of a network that other computers reach. A node replaces its own with its address. */
+/**
+ * Lets the operator renew the TLS certificates of a network that other computers connect to.
+ * This section is not used for a network that runs as a node, because a node's certificate is replaced together with its address.
+ */
 import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

@@ -1,4 +1,7 @@
-/** Revokes a pseudonym whose member the authority does not know, as after a restore. */
+/**
+ * The form with which the operator revokes a pseudonym (a member's account on the chain) by typing its address.
+ * It is needed if the authority does not know the pseudonym's member, for example after the network was restored from an older backup.
+ */
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { call } from '../../api/client.ts';

@@ -1,4 +1,7 @@
-/** The field in which an operator pastes the addresses of other companies' authorities. */
+/**
+ * The field in which an operator pastes the addresses of other companies' authorities, to invite those companies to run the network
+ * together. An authority is a company's service that admits members and issues their keys.
+ */
 
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';

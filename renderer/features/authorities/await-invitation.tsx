@@ -1,4 +1,7 @@
-/** The view for a node or an authority that has not joined a network yet. It shows the address, and the invitations received. */
+/**
+ * The view for a company that has set up its node or authority to help run a network, but has not joined one yet.
+ * It shows the address that the company gives to the other companies, and the invitations that it has received from them.
+ */
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

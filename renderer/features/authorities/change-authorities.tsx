@@ -1,4 +1,8 @@
-/** The dialog that proposes a change to the list of authorities. The operator sees the resulting list before confirming. */
+/**
+ * The dialog in which an operator proposes to add, remove or replace one of the companies that run the network, or to renew their key
+ * shares. Each company runs an authority, a service that holds a share of the network's secret key.
+ * The operator sees the resulting list of companies before confirming.
+ */
 
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';

@@ -1,5 +1,5 @@
 /**
- * Lists the companies that run a network's authorities.
+ * Lists the companies that run a network's authorities, the services that together admit members and issue their keys.
  * A majority of the authorities must keep working, so the list also says how many more of them can fail.
  */
 import { Replace, Trash2, UserPlus } from 'lucide-react';

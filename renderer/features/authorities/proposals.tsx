@@ -1,4 +1,7 @@
-/** Lists the proposals that a majority of the authorities must approve. The operator can approve or refuse each proposal. */
+/**
+ * Lists the proposed actions in a network that several companies run together. Each company has one authority, and a proposal needs the
+ * approval of a majority of them. The operator can approve or refuse each proposal for their own company.
+ */
 
 import { useState } from 'react';
 import type { ProposalView } from '../../../core/operations/operator-views.ts';

@@ -18,7 +18,7 @@ interface DecisionProps {
   readonly children: ReactNode;
 }
 
-/** The `ref` of a result or an error. The user may have scrolled far down in a long form or pane. */
+/** Use this as the `ref` of a result or an error to scroll it into view, because the user may have scrolled far down in a long form. */
 export const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
 export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm, onClose, children }: DecisionProps) {

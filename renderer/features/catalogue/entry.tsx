@@ -1,4 +1,7 @@
-/** The detail pane of a catalogue entry. An entry with a price leads with what the data is, its price and its chart. */
+/**
+ * The detail pane of an entry in the buyer's catalogue. An entry with a price shows its description, price and chart, and lets the buyer
+ * buy or subscribe. For an entry without a price, the buyer can publish a request for the data instead.
+ */
 import { useState } from 'react';
 import type { ListedView } from '../../../core/operations/catalogue.ts';
 import { useCall } from '../../api/client.ts';
@@ -40,7 +43,10 @@ export function EntryWithoutPrice({ entry, onClose }: Closable & { readonly entr
   );
 }
 
-/** `listing` is an id or a link. `known` is the entry from the list, if the list has it. */
+/**
+ * Shows the entry whose id or link is `listing`.
+ * If the catalogue's list has already loaded that entry, pass it as `known` to avoid another call.
+ */
 export function EntryWithPrice({
   listing,
   known,
@@ -61,7 +67,8 @@ function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) 
   const t = useTexts('listings');
   const ofSubscriptions = useTexts('subscriptions');
   const priceOf = usePriceText();
-  // The dialog keeps the version that it opened with. If the owner changes the listing meanwhile, the purchase fails.
+  // Holds the version of the entry with which the purchase dialog opened.
+  // If the owner changes the listing meanwhile, the purchase fails instead of using terms that the buyer has not seen.
   const [deciding, setDeciding] = useState<PricedEntry | null>(null);
   const { priced } = entry;
   const { listingId, feed, ended } = priced;

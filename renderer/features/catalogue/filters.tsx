@@ -16,7 +16,7 @@ const ANY = '*';
 export const noFilters = { quantity: ANY, from: '', to: '', priceMax: '' };
 type Typed = typeof noFilters;
 
-/** Returns the filters of `listing.search`. A field that cannot be read shows its problem, and filters nothing. */
+/** Converts the typed fields to the filters of `listing.search`. Invalid fields are ignored here, and show their errors in the form. */
 export function filtersOf({ quantity, priceMax, ...days }: Typed, language: string) {
   const from = readTime(days.from);
   const to = readTime(days.to);

@@ -1,4 +1,7 @@
-/** What a listing says below its title and price. A buyer sees it in the catalogue, and its owner before publishing. */
+/**
+ * The body of a listing, which is a dataset or feed with a price: its owner, description, columns and promised conditions.
+ * A buyer sees it in the catalogue, and the owner sees it as a preview before publishing.
+ */
 import type { ReactNode } from 'react';
 import type { ListingView } from '../../../core/operations/catalogue.ts';
 import type { PricedView } from '../../../core/operations/listings.ts';

@@ -35,7 +35,8 @@ export function ListingFacts({ listing, feed = null }: { readonly listing: Listi
       : [
           { label: t('feed'), value: <Period period={period} feed={feed} /> },
           ...facts.cadence(feed),
-          // A feed that started without a past period states 1, because its usual number of rows was unknown.
+          // Hide a row count of 1.
+          // It is the placeholder of a feed that started without past readings, when its usual number of rows was unknown.
           ...(rows > 1 ? [{ label: t('typicalRows'), value: <Count value={rows} /> }] : []),
         ];
   return (

@@ -7,7 +7,7 @@ import { columnName } from '../../model/column-name.ts';
 import { Sparkline } from '../../ui/index.ts';
 import styles from './catalogue.module.css';
 
-/** An entry without a chart gets an icon. So does one whose chart cannot be fetched, and its detail pane shows that error. */
+/** Shows the chart, or an icon if the entry has no chart or the chart cannot be fetched. The entry's detail pane shows that error. */
 export function Thumbnail({ priced }: Pick<EntryView, 'priced'>) {
   const t = useTexts('catalogue');
   const { listingId = '', version = 1, preview = null } = priced ?? {};

@@ -1,4 +1,7 @@
-/** A feed's sampling rate, its last delivery, and its deliveries on each of the last 30 days. */
+/**
+ * Shows a buyer how reliable a feed in the catalogue has been: its sampling rate, its last delivery, and how many of the ordered periods it
+ * delivered on each of the last 30 days.
+ */
 import type { PricedView, TrackRecordView } from '../../../core/operations/listings.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useCall } from '../../api/client.ts';
@@ -6,10 +9,13 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Figures, formatCount, formatTime, Row, Text } from '../../ui/index.ts';
 import styles from './catalogue.module.css';
 
-/** No event tells a window of the sales between other members. */
+/** The track record is polled, because sales between other members cause no event in this window. */
 const REFRESH_MS = 60_000;
 
-/** A measured interval is rarely round, so this keeps two digits. */
+/**
+ * Returns a function that formats the time between readings.
+ * It rounds to two significant digits, because a measured interval is rarely a round number.
+ */
 export function useSamplingText(): (sampleMs: number) => string {
   const t = useTexts('catalogue');
   const language = useLanguage();

@@ -1,4 +1,7 @@
-/** Shows a ceremony to a member: the invitation on the Home screen, and the form for contributing to the proving keys. */
+/**
+ * Lets a member take part in a ceremony, in which members together make the network's proving keys, so that no single party can forge
+ * proofs. This file has the invitation on the Home screen, and the form for contributing.
+ */
 
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';

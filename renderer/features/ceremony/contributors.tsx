@@ -1,4 +1,7 @@
-/** Shows who contributed to a network's proving keys. */
+/**
+ * Shows who contributed to a network's proving keys, with which proofs are made and checked.
+ * A party that made the keys alone could forge proofs, so members make them together in a ceremony.
+ */
 
 import { useQuery } from '@tanstack/react-query';
 import type { ContributorView } from '../../../core/operations/network.ts';

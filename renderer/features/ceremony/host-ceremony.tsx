@@ -1,4 +1,7 @@
-/** The operator's controls for a ceremony: begin, finish and cancel. */
+/**
+ * The operator's controls to begin, finish and cancel a ceremony.
+ * In a ceremony, the network's members or the companies' nodes together make new proving keys, so that no single party can forge proofs.
+ */
 
 import { useState } from 'react';
 import type { CeremonyView } from '../../../core/operations/network.ts';

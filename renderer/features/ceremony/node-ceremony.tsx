@@ -1,4 +1,7 @@
-/** Shows a ceremony that the companies' nodes hold, and lets the operator give it up. */
+/**
+ * Shows the progress of a ceremony in which the nodes of the operating companies together make new proving keys.
+ * The operator can abandon the ceremony here.
+ */
 import { useState } from 'react';
 import { type PlanProgress, planStep } from '../../../core/sharing/nodes/plan-progress.ts';
 import { useAction } from '../../api/client.ts';

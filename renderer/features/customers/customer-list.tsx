@@ -1,4 +1,7 @@
-/** Lists a fleet's invited customers with their machines. Those that need the maker come first. */
+/**
+ * Lists the customers that a machine maker has invited to its fleet, the table that collects their machines' readings. Each row shows the
+ * invitation's state, the customer's machines, and a menu of actions. Customers who need the maker's attention come first.
+ */
 import { Users } from 'lucide-react';
 import { useState } from 'react';
 import type { CustomerMachineView, CustomerView } from '../../../core/operations/invited-fleets.ts';
@@ -25,6 +28,7 @@ import { InviteDialog, LimitField, MakerCode } from './invite-dialog.tsx';
 
 type Step = 'save' | 'limit' | 'again' | 'withdraw';
 
+/** Whether somebody tried to use the customer's invitation a second time, or one of its machines was refused. */
 export function needsAttention({ state, secondUses, machines }: CustomerView): boolean {
   return state !== 'withdrawn' && (secondUses.length > 0 || machines.some((machine) => machine.state === 'refused'));
 }

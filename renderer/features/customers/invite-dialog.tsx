@@ -1,4 +1,8 @@
-/** The dialog that writes the invitations of a fleet's customers into a folder, and then shows the code for the phone. */
+/**
+ * The dialog in which a machine maker invites customers to send their machines' readings to its fleet.
+ * It writes one invitation file per customer into a folder.
+ * Then it shows the code that the maker tells each customer by phone, which proves that the invitation is the maker's.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { FolderOpen } from 'lucide-react';
 import { useState } from 'react';
@@ -17,7 +21,7 @@ import styles from '../members/members.module.css';
 import { useSenderField } from '../shares/sender-field.tsx';
 import { AddressWarning, useAdmission } from '../shares/share-dialog.tsx';
 
-/** One customer's file. With `again`, its present invitation is withdrawn. */
+/** A customer who is already invited, and whose file is saved again. With `again`, the current invitation is withdrawn and replaced. */
 export interface Repeated {
   readonly customer: string;
   readonly again: boolean;
@@ -38,7 +42,7 @@ export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProp
   const sender = useSenderField();
   const admission = useAdmission('customers');
   const keep = useKeepRunningChoice();
-  // A customer who is invited already keeps its limit, unless the user changes this field.
+  // Undefined until the user edits the field, so a customer who is already invited keeps its current limit of machines.
   const [machinesMax, setMachinesMax] = useState<number>();
   const [terms, setTerms] = useState<string | null>(null);
   if (inviting.value) return <SendDialog {...inviting.value} onClose={onClose} />;
@@ -99,7 +103,10 @@ export function LimitField(field: { readonly initial: number; readonly onChange:
   return <NumberField label={t('limit')} min={1} max={CUSTOMER_MACHINES_MAX} {...field} />;
 }
 
-/** `customers` is empty while a name is invalid. A list's file fills the field, so the user sees whom it names. */
+/**
+ * Returns the field for the customers' names, and the parsed `customers`, which is empty while a name is invalid or repeated.
+ * Names from a file are copied into the field, so the user can review them.
+ */
 function useNames() {
   const t = useTexts('customers');
   const [typed, setTyped] = useState('');

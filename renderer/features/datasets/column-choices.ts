@@ -1,4 +1,7 @@
-/** What the user chooses for each column of a file, and the options that result from it. */
+/**
+ * Holds the user's choices for each column of a file in the import form: whether to import the column, and its unit and name.
+ * This module also turns those choices into import options. A preset is a set of import settings saved from an earlier file.
+ */
 
 import { cleanName, isAmong, nameProblem } from '../../../core/dataset/import/columns/renaming.ts';
 import { type ImportOptions, withOptions } from '../../../core/dataset/import/options.ts';
@@ -36,7 +39,8 @@ export function choicesAfter(choices: readonly ColumnChoice[], before: Found, no
   if (namesOf(before) !== namesOf(now)) return choicesFor(now, preset);
   return now.columns.map((column, place): ColumnChoice => {
     const { isRecorded, unit, title } = choices[place] as ColumnChoice;
-    // An answer to a question can change a column's unit. That answer is newer than a unit that the user typed before.
+    // If the detected unit has changed, the user has just answered a question about it.
+    // That answer replaces any unit that the user typed earlier.
     return {
       isRecorded: isRecorded || isRowTime(column, now.layout),
       unit: column.unit === before.columns[place]?.unit ? unit : null,
@@ -55,7 +59,10 @@ export function nameProblems(columns: readonly FoundColumn[], choices: readonly 
   return all.map((name, place) => (name === columns[place]?.name ? null : nameProblem(name, all)));
 }
 
-/** Adds the units and names that the user typed. Like every option about a unit, they apply to later files only if those say the same. */
+/**
+ * Adds the typed units and names to the import options.
+ * Each unit also records the file's unit that it replaces, so a preset applies it only to later files that state the same unit.
+ */
 export function withChoices(known: ImportOptions, columns: readonly FoundColumn[], choices: readonly ColumnChoice[]): ImportOptions {
   const units = columns.flatMap(({ id, type, unit, fileUnit }, place) => {
     const chosen = choices[place]?.unit?.trim() ?? unit;
@@ -63,7 +70,7 @@ export function withChoices(known: ImportOptions, columns: readonly FoundColumn[
   });
   const { names: earlier = {}, ...others } = known;
   const names = [
-    // A preset may name sensors that have no row in this file.
+    // Keep a preset's names for sensors that do not occur in this file.
     ...Object.entries(earlier).filter(([key]) => columns.every(({ id }) => id !== key)),
     ...columns
       .map((column, place) => [column.id, finalName(column, choices[place])])

@@ -1,4 +1,4 @@
-/** The first cell of a row in the table of columns. The user ticks and renames the column there. */
+/** The name cell in the import form's table of columns. Here the user chooses whether to import a column, and can rename it. */
 import { Pencil } from 'lucide-react';
 import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
@@ -49,7 +49,7 @@ export function NameCell({
           onSubmit={(event) => {
             event.preventDefault();
             if (problem !== null) return;
-            // The field disappears, so its button takes the focus.
+            // The text field is about to close, so move the focus to the rename button.
             event.currentTarget.parentElement?.querySelector('button')?.focus();
             setOpen(false);
           }}

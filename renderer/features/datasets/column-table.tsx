@@ -49,7 +49,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   const [drawn, setDrawn] = useState(drawnAtOnce);
   const labels = useDistinctNames()(columns);
   const problems = nameProblems(columns, choices);
-  // A column with a wrong name stays in view, because it blocks the import.
+  // A column with an invalid name is shown even if the search does not match it, because that name blocks the import.
   const found = columns.flatMap((column, place) =>
     problems[place] !== null || matches(search, labels[place], choices[place]?.title) ? [{ column, place }] : [],
   );
@@ -188,7 +188,7 @@ const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }:
   );
 });
 
-/** A range may wrap between its ends, but never inside a number. */
+/** Shows a column's smallest and largest values. Each has its own span, so the line can wrap between them, but never inside a number. */
 function Range({ column: { type, least, greatest } }: { readonly column: FoundColumn }) {
   const t = useTexts('datasets');
   const language = useLanguage();

@@ -1,4 +1,4 @@
-/** Says whether a dataset is on sale or shared, with whom and for how much. */
+/** Shows in the owner's list of datasets whether a dataset is on sale or shared, with whom, and for how much. */
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -19,7 +19,10 @@ export function useAccess(datasetId: string) {
   return { listed, shares, isOffered: listed !== undefined || shares.length > 0 };
 }
 
-/** A dataset stays `imported` if only its part or copy is offered. That state would suggest that nothing has left the computer. */
+/**
+ * Shows a dataset's state as a badge. A dataset stays `imported` if only a part or copy of it is offered.
+ * The badge is then hidden, because it would wrongly suggest that no data has been sent.
+ */
 export function DatasetState({ dataset: { datasetId, state, isQueued } }: { readonly dataset: DatasetView }) {
   const { isOffered } = useAccess(datasetId);
   const hasQueuedSale = useQueue().entries.some((entry) => entry.subject === datasetId && entry.state === 'queued');

@@ -69,7 +69,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const [showsSale] = useRoute('/datasets/:datasetId/sale');
   const [isSharing] = useRoute('/datasets/:datasetId/share');
   const [tab, setTab] = useState(showsSale && !sealed ? 'terms' : 'overview');
-  // Its share records a sealed part, and nobody else can be offered it.
+  // A sealed dataset exists only for its share, which records it. It cannot be offered to anybody else, so it has no next action.
   const next = sealed ? null : nextAction(dataset);
   const { listed } = useOwnListing(datasetId);
   const buyers = listed?.buyers ?? [];
@@ -153,7 +153,10 @@ interface Recording {
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
 }
 
-/** An offer records what it holds, so only the catalogue needs the record of a whole dataset. */
+/**
+ * The tab for selling, with a button that records the whole dataset on the chain.
+ * Only a catalogue entry needs that step, because an offer records its own data automatically.
+ */
 function Sale({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
   const { isOffered } = useAccess(dataset.datasetId);
@@ -207,7 +210,10 @@ function Progress({ dataset, publish }: Recording) {
   );
 }
 
-/** This computer makes each offer, so a listing sells only while the network answers. */
+/**
+ * Shows whether a listed dataset can sell right now.
+ * This computer must make an offer for each order, so it must be connected to the network.
+ */
 function ListedBadge() {
   const t = useTexts('listings');
   return useConnectionState().standing === 'online' ? (

@@ -95,7 +95,10 @@ function RenameDialog({ dataset, onClose }: DialogProps) {
   );
 }
 
-/** Says what goes and what stays. Once the files are gone, the pane of the deletion replaces the dataset's pane and this dialog. */
+/**
+ * Asks for confirmation, and explains what is deleted and what remains.
+ * Once the files are gone, a pane with the deletion's progress replaces the dataset's pane and this dialog.
+ */
 function DeleteDialog({ dataset: { datasetId, name, headerHash }, onClose }: DialogProps) {
   const t = useTexts('deleting');
   const language = useLanguage();

@@ -1,4 +1,7 @@
-/** The overview tab of a dataset: the viewer, with the range that an open request asks for. */
+/**
+ * The overview tab of a dataset, which shows its readings in the viewer.
+ * If an open request asks for a range of values, the chart marks that range. The owner can sell or share the displayed readings from here.
+ */
 
 import { useState } from 'react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';

@@ -1,4 +1,7 @@
-/** The deleted datasets: their list, and what each storage node has confirmed. */
+/**
+ * Lists the datasets that the owner has deleted.
+ * The network's storage nodes must delete their encrypted copies too, so the detail pane shows which of them have confirmed that.
+ */
 import { RefreshCw, Trash2 } from 'lucide-react';
 import { useLocation } from 'wouter';
 import type { DeletionView, NodeDeletionView } from '../../../core/operations/deletions.ts';
@@ -50,7 +53,7 @@ export function DeletionTable({ search, selected }: { readonly search: string; r
   );
 }
 
-/** Stands above the list of datasets while a deletion is not finished. */
+/** A notice above the list of datasets while any deletion is unfinished. */
 export function UnfinishedDeletions({ onShow }: { readonly onShow: () => void }) {
   const t = useTexts('deleting');
   const count = useCall('deletion.list', { unfinished: true, limit: 0 }).data?.total ?? 0;

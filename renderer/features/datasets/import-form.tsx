@@ -1,4 +1,8 @@
-/** The import form. The decisions come first: the name, open questions and the columns. Tabs hold the rest. */
+/**
+ * The form that a user reviews before importing a file as a dataset.
+ * At the top are the dataset's name, open questions about how to read the file, and warnings about losses (values that the import would
+ * change or drop). Tabs below hold the columns, a preview, the parsing options, the saved settings and notes on privacy.
+ */
 import { Eye, EyeOff } from 'lucide-react';
 import { useState } from 'react';
 import type { ImportOptions } from '../../../core/dataset/import/options.ts';
@@ -18,7 +22,7 @@ import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-i
 import styles from './import-form.module.css';
 import { KeepAsPreset, type Keeping, newPresetName } from './presets.tsx';
 
-/** The number of losses that show without a click. */
+/** How many warnings about losses are visible before the user expands the list. */
 const LOSSES_SHOWN = 2;
 
 /** Explains which information stays on this computer and which becomes public. */

@@ -22,7 +22,7 @@ const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
 const columnId = (place: number) => `(column ${place + 1})`;
 
-/** Returns null, which no option accepts, if the time is ambiguous or does not exist. */
+/** Parses the typed start time. If the time is ambiguous or does not exist, returns null, which then fails the option's validation. */
 function startOf(text: string, importOptions: ImportOptions): string | null {
   const read = readStart(text, importOptions);
   return read.ok ? read.value : null;

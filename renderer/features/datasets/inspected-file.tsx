@@ -52,7 +52,7 @@ function importOptionsOf(choices: UserChoices): ImportOptions {
   );
 }
 
-/** Returns the options that the choices of a question set. The kind of each column counts as an option of its own. */
+/** Returns the names of the options that are set in `importOptions`. Each column's kind counts as a separate option. */
 function optionsOf(...importOptions: readonly Changed[]): readonly string[] {
   return importOptions.flatMap(({ kinds, ...others }) => [
     ...Object.keys(others),
@@ -114,7 +114,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
   const inspect = useTask('file.inspect');
   const [inspection, setInspection] = useState<InspectionView | null>(null);
   const [choices, setChoices] = useState(noChoices);
-  // The preset with which `inspection` was made. The form starts afresh when it changes, with that preset's names.
+  // The preset (saved import settings) with which `inspection` was made. When it changes, the form resets and takes that preset's names.
   const [used, setUsed] = useState<Preset>();
   const newest = useRef(choices);
   const read = async (next: UserChoices): Promise<void> => {

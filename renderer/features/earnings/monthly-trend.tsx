@@ -20,7 +20,7 @@ interface TrendProps {
 /** Leaves out the years, and the months that had only free trades. */
 const paidMonths = (sums: TrendProps['sums']) => sums.filter(({ period, wei }) => period.includes('-') && roundedWei(BigInt(wei)) > 0n);
 
-/** The chart for Home. A trend needs two months. */
+/** The chart for the Home screen. It appears only once at least two months have had paid trades. */
 export function TrendCard({ side }: { readonly side: RoleName }) {
   const t = useTexts('earnings');
   const sums = useCall('offer.earnings', { side }).data ?? [];
@@ -52,7 +52,7 @@ function Months({ side, sums, period }: TrendProps) {
   const now = monthOf(useNow(60_000) / 1000);
   const short = new Intl.DateTimeFormat(language, { month: 'short', timeZone: 'UTC' });
   const long = new Intl.DateTimeFormat(language, { month: 'long', year: 'numeric', timeZone: 'UTC' });
-  // A label keeps the whole coins, and at least three digits.
+  // Rounds the bars' labels to whole coins, but keeps at least three significant digits.
   const rounded = new Intl.NumberFormat(language, {
     maximumSignificantDigits: 3,
     maximumFractionDigits: 0,

@@ -1,4 +1,4 @@
-/** Arranges the sums of months for a chart. */
+/** Prepares the bar chart of monthly earnings or spending: chooses the twelve months to show, and scales their sums. */
 
 const MONTHS_SHOWN = 12;
 

@@ -1,4 +1,7 @@
-/** A button that saves the evidence of a trade. Its dialog first says what the file reveals. */
+/**
+ * A button that saves the evidence of a trade, a file with which an auditor can verify the trade offline.
+ * Its dialog first says what the file reveals.
+ */
 import { FileCheck } from 'lucide-react';
 import { useState } from 'react';
 import type { TradeRef } from '../../../core/operations/protection.ts';

@@ -1,4 +1,7 @@
-/** A bulleted list of sentences that core has written. */
+/**
+ * A bulleted list of messages from `core/`, such as the checks of an evidence file.
+ * The messages are translated, and duplicates are dropped.
+ */
 import type { LocalizedText } from '../../../core/base/sentence.ts';
 import { useLocalizedText } from '../../app/texts.ts';
 import styles from './sentence-list.module.css';

@@ -6,6 +6,9 @@ import { Copyable, KeyValueList, Notice, Price, Row, Section, Stack, Text, Time 
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import { SentenceList } from './sentence-list.tsx';
 
+/**
+ * Shows the result of verifying a trade's evidence file: the outcome, the parties, the conditions, what was checked and what is not proved.
+ */
 export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
   const t = useTexts('evidence');
   const inWords = useLocalizedText();

@@ -1,4 +1,7 @@
-/** Lets the menu, the search and the welcome screen open the dialog that verifies evidence. It needs no profile. */
+/**
+ * Provides the dialog that verifies an evidence file, with which an auditor checks a trade offline.
+ * The menu, the search and the welcome screen open the dialog through this context. It works without a profile.
+ */
 import { createContext, lazy, type ReactNode, Suspense, useCallback, useContext, useState } from 'react';
 import { useEvent } from '../../api/client.ts';
 

@@ -1,4 +1,7 @@
-/** Verifies an evidence file against a network file that the user chooses. */
+/**
+ * The dialog in which an auditor verifies a trade offline. The user chooses the trade's evidence file, and the signed file of the network
+ * in which the trade took place. If the evidence includes the data, the user can save it as a table.
+ */
 import { FileDown } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
@@ -28,7 +31,7 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
     set(chosenFile);
   };
 
-  // The files can be chosen only while there is no result, so a result never stands beside the name of another file.
+  // The files can be changed only while there is no result, so a result is never shown beside the name of a different file.
   const canChoose = result === undefined && !verifying.running;
   const choices = [
     {

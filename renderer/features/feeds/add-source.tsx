@@ -1,4 +1,7 @@
-/** The dialog that adds a source. */
+/**
+ * The dialog that adds a source, a connection through which readings arrive. A source is a machine, a listener for InfluxDB's write API, or
+ * a folder of files. For a machine, the dialog continues on the page "Connect a machine".
+ */
 
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -14,7 +17,10 @@ import { isLoopback } from './telegraf.ts';
 
 export type AddedSource = NonNullable<ResponseOf<'source.add'>>;
 const kinds = ['machine', 'influx', 'folder'] as const;
-/** Each file takes the preset for its columns, if there is one. No preset has a blank name. */
+/**
+ * The option that reads each file with the preset (saved import settings) that matches its columns.
+ * Its id is blank, so it cannot collide with a preset's name.
+ */
 const ANY_PRESET = ' ';
 
 export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: AddedSource) => void; readonly onClose: () => void }) {

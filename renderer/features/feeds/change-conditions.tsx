@@ -1,4 +1,8 @@
-/** The dialog that corrects a feed's ranges and completeness. It shows which past periods would meet them. */
+/**
+ * The dialog in which an owner changes the conditions of a feed.
+ * A feed sells readings period by period, for example hourly, and a period is sold only if its values are within the promised ranges and it
+ * is complete enough. The dialog shows which past periods would have met the new conditions.
+ */
 import { useState } from 'react';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call } from '../../api/client.ts';
@@ -38,7 +42,7 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
   const correction = promised && correctionOf(feed.promise, promised);
   const plan = usePlan(promised && trialOf(feed, promised));
   const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
-  // A failed trial forbids no change, because a restored feed may lack its source.
+  // Saving is allowed even if the check against past periods failed, because a restored feed may not have its source.
   const save = correction && (() => call('feed.change', { name: feed.name, ...correction, publicConditions }));
   return (
     <DecisionDialog title={t('conditions')} confirmLabel={ofListings('publish')} onConfirm={save} onClose={onClose}>

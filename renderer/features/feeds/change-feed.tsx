@@ -1,4 +1,7 @@
-/** The dialogs that change a feed's name, price, terms and settings, and that add series or supply absent columns. */
+/**
+ * Three dialogs that change a running feed. `ChangeFeed` edits its name, price, terms and settings. `AddSeries` adds more of the source's
+ * series (sensors) as columns. `SupplyColumns` assigns series to the optional columns of a buyer's template that the feed has left empty.
+ */
 
 import { useState } from 'react';
 import { feedSettingList, gapWaitSetting } from '../../../core/base/feed-settings.ts';

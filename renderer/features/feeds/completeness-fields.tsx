@@ -1,4 +1,7 @@
-/** Lets an owner choose how complete a period must be to be sold. */
+/**
+ * The form fields for a feed's completeness. A feed sells readings period by period, and a period is sold only if it is complete enough.
+ * The owner can set a minimum coverage in percent, a longest gap between readings, and a minimum number of rows.
+ */
 import { readCount } from '../../../core/dataset/typed/numbers.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';

@@ -1,4 +1,7 @@
-/** The form that corrects a feed's conditions, and how it becomes requests for `feed.plan` and `feed.change`. */
+/**
+ * The state of the form that changes a feed's conditions: the value ranges and the completeness that each period must meet to be sold. This
+ * module converts the form into requests for `feed.plan`, which tries the conditions on past periods, and `feed.change`, which saves them.
+ */
 import { readCount } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -19,7 +22,10 @@ export function numberColumns({ columns }: Pick<FeedView, 'columns'>): ColumnDra
   );
 }
 
-/** If not every column can have a range, the form begins with those that have one. `suggested` fills the missing ranges. */
+/**
+ * Returns the form's initial state, with `suggested` ranges for the columns that have none.
+ * If the feed has more columns than may have a range, only the columns with a range are included.
+ */
 export function conditionsDraftOf(
   feed: Pick<FeedView, 'columns' | 'promise'>,
   language: string,
@@ -31,14 +37,17 @@ export function conditionsDraftOf(
   return { columns, coverage, maxGapSeconds, minRows: minRows === 1 ? '' : String(minRows) };
 }
 
-/** Returns null while a field is unclear. */
+/** Parses the form into conditions. Returns null while a field is invalid. */
 export function promisedIn({ columns, minRows, coverage, maxGapSeconds }: ConditionsDraft, language: string): Promised | null {
   const between = rangesOf(columns, language);
   const rows = readCount(minRows.trim() || '1', decimalMarkOf(language));
   return between === null || !rows.ok ? null : { between, minRows: rows.value, coverage, maxGapSeconds };
 }
 
-/** Names only what differs, because naming the coverage measures the sampling rate again. Returns null if nothing differs. */
+/**
+ * Returns only the conditions that have changed, or null if none has.
+ * An unchanged coverage must be left out, because sending it makes the feed measure its sampling rate again.
+ */
 export function correctionOf(before: Promised, after: Promised) {
   const between = after.between.filter(
     ({ title, low, high }) => !before.between.some((old) => old.title === title && old.low === low && old.high === high),

@@ -1,4 +1,7 @@
-/** The detail pane of a feed: its newest readings, its periods, its subscribers and its earnings. */
+/**
+ * The owner's detail pane for a feed, which sells a source's readings period by period, for example hourly. The pane shows the newest
+ * readings, the periods, the subscribers and the earnings, and has the actions that change, pause or end the feed.
+ */
 
 import { Play } from 'lucide-react';
 import { useState } from 'react';
@@ -174,7 +177,7 @@ function Actions({ feed }: Shown) {
 }
 
 function Readings({ feed: { name, listingId, source, state, columns, cadence, recent } }: Shown) {
-  // Only a template converts, so a share or a dataset of single series has the units of the machine.
+  // Use the machine's original units. Only a feed with a template converts units, so a share or dataset of selected series does not.
   const draftsOf = (shown: ViewForSale['series']) =>
     shown
       .flatMap(({ id }) => columns[Number(id) - 1] ?? [])
@@ -187,7 +190,8 @@ function Readings({ feed: { name, listingId, source, state, columns, cadence, re
     return <ShareSource name={source} columns={draftsOf(series)} rhythm={rhythm} range={range} onClose={onClose} />;
   };
   const sell = ({ series, range }: ViewForSale, onClose: () => void) => {
-    // A dataset counts its intervals from its start, which must therefore be the start of one of the feed's rows.
+    // Round the range up to the start of a feed row.
+    // A dataset counts its intervals from its own start, so they then line up with the feed's rows.
     const rowMs = cadence.every?.ms ?? 1;
     const nextRow = (ms: number) => cadence.firstMs + Math.ceil((ms - cadence.firstMs) / rowMs) * rowMs;
     const forSale = { columns: draftsOf(series), range: { from: nextRow(range.from), to: nextRow(range.to) }, every: cadence.every };

@@ -1,4 +1,8 @@
-/** The form of a new feed, and how it becomes a choice for `feed.plan` and `feed.add`. */
+/**
+ * The state of the form for a new feed, and its conversion into requests for `feed.plan` (a dry run) and `feed.add`.
+ * A feed sells a source's readings period by period, with one column for each chosen series (sensor).
+ * The owner either defines the columns, or loads a buyer's template and matches a series to each of its columns.
+ */
 
 import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
@@ -25,19 +29,19 @@ export interface ColumnDraft {
   readonly series: string;
   readonly kind: 'number' | 'text';
   readonly title: string;
-  /** The app's title. `title` follows it until the user types another. */
+  /** The title that the app suggests. `title` follows this suggestion until the user types a different one. */
   readonly suggested?: string;
   readonly unit: string;
-  /** Without it, the program chooses the value of an interval. */
+  /** How the readings of one interval become a single value, such as their mean. If it is absent, the program chooses. */
   readonly take?: Take | undefined;
   readonly low: string;
   readonly high: string;
 }
 
-/** Null promises nothing. */
+/** How complete each period must be. A field that is null sets no condition. */
 export type Completeness = FeedPlanView['suggestedPromise'];
 
-/** The series for a column of a template, with the owner's answers. An optional column without a series stays empty. */
+/** The series that fills a template's column, with the owner's answers about its unit. An optional column without a series stays empty. */
 export interface Match extends SeriesAnswers {
   readonly series: SourceSeriesView | null;
 }
@@ -45,22 +49,25 @@ export interface Match extends SeriesAnswers {
 export interface FeedDraft {
   readonly name: string;
   readonly source: string;
-  /** It overrides the fields that it decides, and `matches` replaces `columns`. */
+  /** A buyer's template. It overrides the fields that it fixes, and `matches` is then used instead of `columns`. */
   readonly template: Template | null;
   readonly matches: readonly (Match | undefined)[];
   readonly columns: readonly ColumnDraft[];
   readonly periodSeconds: number;
-  /** 0 keeps the readings as they came. */
+  /** The interval that each row covers. With 0, the readings are not combined into intervals. */
   readonly everyMs: number;
   readonly take: Take;
-  /** Null sells all that the source still holds. */
+  /** When the feed starts. With null, it sells all readings that the source still holds. */
   readonly fromMs: number | null;
-  /** A feed with a deadline begins with the current period. */
+  /**
+   * The deadline for recording each period on the chain, if any.
+   * A feed with a deadline ignores `fromMs`, and starts with the current period.
+   */
   readonly recordWithinSeconds: number | null;
   readonly hours: HoursDraft;
-  /** Only those that the user has chosen. */
+  /** Only the settings that the user has changed. */
   readonly settings: Partial<FeedSettings>;
-  /** Only what the user has chosen. The rest follows the plan's suggestion. */
+  /** Only the values that the user has chosen. The others follow the suggestion of `feed.plan`. */
   readonly completeness: Partial<Completeness>;
   readonly minRows: string;
   readonly price: string;
@@ -103,7 +110,10 @@ export const hasDeadline = (draft: FeedDraft) => (draft.template ?? draft).recor
 
 const titleOf = ({ series, title, suggested = series }: ColumnDraft) => title.trim() || suggested;
 
-/** Suggests the titles again, because each depends on the other ticked series. `taken` are the titles that a feed has already. */
+/**
+ * Recomputes the suggested titles, because each depends on which other series are selected.
+ * `taken` lists the titles that the feed already uses.
+ */
 export function withTitles(columns: readonly ColumnDraft[], sourceKind: string, taken: readonly string[] = []): ColumnDraft[] {
   const untitled = columns.filter(({ title, suggested }) => title === '' || title === suggested);
   const typed = columns.filter((column) => !untitled.includes(column)).map(titleOf);
@@ -128,7 +138,7 @@ export function columnChoiceOf(column: ColumnDraft, hasIntervals = false): Colum
   };
 }
 
-/** Returns null if a range is half filled or unclear. */
+/** Parses the columns' typed ranges. Returns null if a range lacks one bound or has an invalid number. */
 export function rangesOf(columns: readonly ColumnDraft[], language: string): FeedChoice['between'] | null {
   const between: FeedChoice['between'] = [];
   for (const column of columns.filter(({ low, high }) => `${low}${high}`.trim() !== '')) {
@@ -143,7 +153,7 @@ export function completenessChoice({ coverage, maxGapSeconds }: Completeness): P
   return { ...(coverage !== null && { coverage }), ...(maxGapSeconds !== null && { maxGapSeconds }) };
 }
 
-/** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
+/** Converts the form into a request for `feed.plan`. Returns null while the form is incomplete or has an invalid range. */
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
   const { source, template, fromMs, admits, chart } = draft;
   const name = draft.name.trim();
@@ -187,7 +197,10 @@ function templateShape(template: Template, matches: FeedDraft['matches']) {
   return columns && { ...templateChoice(template), columns };
 }
 
-/** Returns null while a column lacks its series or an answer. */
+/**
+ * Returns the feed's columns for a template.
+ * Returns null while a column lacks a fitting series, or a question about its unit is unanswered.
+ */
 export function matchedColumns(columns: readonly TemplateColumn[], matches: FeedDraft['matches']): FeedChoice['columns'] | null {
   const chosen: FeedChoice['columns'] = [];
   for (const [place, column] of columns.entries()) {
@@ -198,7 +211,10 @@ export function matchedColumns(columns: readonly TemplateColumn[], matches: Feed
   return chosen;
 }
 
-/** Fills the suggested ranges into the columns that have none, as far as the conditions have room. The time takes one place. */
+/**
+ * Gives the suggested ranges to the columns that have none.
+ * At most `SLOTS_MAX` columns can have conditions, and the time column counts as one of them.
+ */
 export function withRanges(columns: readonly ColumnDraft[], suggested: FeedChoice['between'], language: string): ColumnDraft[] {
   const typed = (number: string) => number.replace('.', decimalMarkOf(language));
   const isBlank = ({ low, high }: ColumnDraft) => `${low}${high}`.trim() === '';

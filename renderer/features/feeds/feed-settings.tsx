@@ -1,4 +1,7 @@
-/** Edits and shows the settings of a feed (core/base/feed-settings.ts), and edits the interval of its rows. */
+/**
+ * Form fields that the feed screens share: the feed's settings (core/base/feed-settings.ts), the interval that each row covers, and the
+ * length of a period, which is the unit in which a feed is sold.
+ */
 
 import { type FeedSetting, feedSettingList } from '../../../core/base/feed-settings.ts';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
@@ -10,7 +13,10 @@ import type { FeedDraft } from './feed-draft.ts';
 
 const unitsMs = { seconds: 1000, days: 86_400_000 };
 
-/** Returns the options of a list in order, with those that were suggested or set by a command. */
+/**
+ * Returns a dropdown's `usual` values together with `others`, sorted and without duplicates.
+ * A value that was suggested, or set on the command line, thus stays selectable.
+ */
 export function including(usual: readonly number[], ...others: readonly (number | null)[]): number[] {
   return [...new Set([...usual, ...others.filter((other) => other !== null)])].sort((left, right) => left - right);
 }
@@ -78,7 +84,7 @@ export function RowFields({ rows, rowsMs, onChange }: { rows: Rows; rowsMs: numb
 }
 
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
-/** Each of these divides every period above. */
+/** The row intervals that a feed can have. Each of them divides every period length above. */
 export const feedRowsMs = [1000, 10_000, 60_000, 300_000];
 
 interface PeriodProps {

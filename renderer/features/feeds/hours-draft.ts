@@ -1,4 +1,7 @@
-/** The typed working hours of a feed. */
+/**
+ * Converts between a feed's working hours and the texts in their form fields.
+ * Working hours say when the machine runs: its shifts, its days off and its time zone.
+ */
 import { daysOffText, readDaysOff, readShifts, shiftsText } from '../../../core/dataset/typed/hours.ts';
 import { readZone } from '../../../core/dataset/typed/zones.ts';
 import { allWeek, type WorkingHours } from '../../../core/dataset/working-hours.ts';
@@ -14,7 +17,7 @@ export function hoursDraftOf(hours: WorkingHours | null, language?: string): Hou
   };
 }
 
-/** Returns null for a machine that always runs, and undefined while a field is unclear. */
+/** Parses the fields. Returns null if they are empty, which means that the machine always runs, and undefined while a field is invalid. */
 export function hoursIn(draft: HoursDraft): WorkingHours | null | undefined {
   if (`${draft.shifts}${draft.daysOff}`.trim() === '') return null;
   const shifts = readShifts(draft.shifts.trim() || shiftsText([allWeek]));

@@ -1,4 +1,7 @@
-/** The screen of an owner's feeds and sources. */
+/**
+ * The owner's screen for sources and feeds, which selects a page by route.
+ * A source is a connection through which a machine's readings arrive, and a feed sells those readings period by period.
+ */
 
 import { useState } from 'react';
 import { Redirect, useRoute } from 'wouter';
@@ -20,7 +23,8 @@ export default function Feeds() {
   const name = textOfPart(params?.name);
   const openNext = useNextScreen();
   const [connected, setConnected] = useState<{ readonly source: string; readonly series: readonly TickedSeries[] }>();
-  // A customer connects its first machine for the fleet that has invited it.
+  // If the user was invited to a maker's fleet and has supplied no machine yet, a new connection leads to that fleet's page instead of a
+  // new feed.
   const waiting = useSupplies().all.find((supply) => takesMachines(supply) && supply.machines.length === 0);
   const toFeed = (source: string, series: readonly TickedSeries[]) => {
     setConnected({ source, series });
@@ -59,7 +63,7 @@ function ChangeMachine({ name }: { readonly name: string }) {
   );
 }
 
-/** A notification names only a listing. This opens the feed or the dataset that it belongs to. */
+/** Redirects to the feed or dataset that a listing belongs to. Notifications link here, because they know only the listing's id. */
 function OwnListing({ listingId }: { readonly listingId: string | null }) {
   const feeds = useCall('feed.list', {});
   const listings = useCall('listing.mine', {});

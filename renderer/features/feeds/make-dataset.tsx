@@ -1,4 +1,7 @@
-/** The dialog that makes an ordinary dataset from a stretch of a source's readings. */
+/**
+ * The dialog that makes an ordinary dataset from the readings that a source (a connected machine or folder) has collected.
+ * The owner chooses the time range, the series and the interval of the rows.
+ */
 
 import { useState } from 'react';
 import type { CadenceView } from '../../../core/operations/listings.ts';
@@ -21,7 +24,10 @@ const rowsMs = [1000, 10_000, 60_000, 300_000, 900_000, 3_600_000];
 
 interface MakeDatasetProps {
   readonly source: Pick<SourceView, 'name' | 'firstMs' | 'lastMs'>;
-  /** What the owner wants to sell. The dialog starts with it, and leads to the page that sells the dataset. */
+  /**
+   * The readings that the owner selected for sale.
+   * If set, the dialog starts with this selection, and afterwards opens the page that sells the dataset.
+   */
   readonly forSale?: { readonly columns: readonly ColumnDraft[]; readonly range: Range; readonly every: CadenceView['every'] };
   readonly onClose: () => void;
 }

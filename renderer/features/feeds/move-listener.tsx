@@ -1,4 +1,7 @@
-/** The dialog that gives a listener another address or certificate. */
+/**
+ * The dialog that changes the address or the TLS certificate of a listener.
+ * A listener is a source that receives readings through InfluxDB's write API, for example from Telegraf.
+ */
 import { useState } from 'react';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';

@@ -1,4 +1,8 @@
-/** The page that starts a feed. Before the start, it shows which past periods would have sold, and what becomes public. */
+/**
+ * The page on which an owner starts a feed, which sells a source's readings period by period.
+ * The owner chooses the series (sensors), the period, the conditions and the price, or loads a buyer's template that fixes the feed's
+ * shape. While the owner types, the page shows the plan: a dry run that says which past periods would have sold, and what becomes public.
+ */
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -52,7 +56,7 @@ import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
 
 const deadlinesSeconds = [7200, 21_600, 86_400, 259_200, 604_800];
-/** Each ticked series has four fields. With more series than this, the form begins without ticks. */
+/** If more series than this were selected at the machine, the form starts with none selected, because each one adds four fields. */
 const TICKED_MAX = 100;
 
 interface Editing {
@@ -63,7 +67,7 @@ interface Editing {
 interface NewFeedProps {
   readonly sources: readonly string[];
   readonly first: string;
-  /** What the user has just ticked at the machine. */
+  /** The series that the user has just selected on the page "Connect a machine". */
   readonly ticked: readonly TickedSeries[];
 }
 
@@ -288,7 +292,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   );
 }
 
-/** The buttons that follow the advice in the plan's warnings. */
+/** Buttons that apply the changes which the plan's warnings suggest. */
 function Remedies({ plan, draft, change }: Editing & { readonly plan: FeedPlanView }) {
   const t = useTexts('feeds');
   const language = useLanguage();
@@ -328,7 +332,10 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
   );
 }
 
-/** The owner has not typed what a template decides, so the plan shows all that leaves, to whom, and for how much. */
+/**
+ * For a feed with a template, returns summary rows that say which data is sent, to whom, and for how much.
+ * The owner needs them, because the template's settings do not appear in the form.
+ */
 function useLeaving({ template, matches, columns, admits, needsApproval, price }: FeedDraft): KeyValue[] {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');

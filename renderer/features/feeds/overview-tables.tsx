@@ -1,4 +1,7 @@
-/** The tables of feeds and of sources. A feed is one row, however many periods it has. */
+/**
+ * The two tables on the owner's Feeds screen. One lists the feeds, which sell readings period by period.
+ * The other lists the sources, the connections through which those readings arrive.
+ */
 import { useLocation } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';

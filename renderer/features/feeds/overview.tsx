@@ -1,4 +1,7 @@
-/** Lists feeds and sources on one page, and opens the one that the route names. */
+/**
+ * Lists an owner's sources (connections that collect readings) and feeds (which sell those readings) on one page.
+ * If the route names a feed or source, its detail pane opens beside the list.
+ */
 import { Activity, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -15,7 +18,7 @@ import { FeedDetail } from './feed-detail.tsx';
 import { FeedTable, SourceTable } from './overview-tables.tsx';
 import { SOURCE_REFRESH_MS, SourceDetail } from './source-detail.tsx';
 
-/** A period begins without an event. */
+/** The feeds are polled, because the start of a new period causes no event. */
 const REFRESH_MS = 15_000;
 
 export function Overview({ view, name }: { readonly view: string | undefined; readonly name: string | null }) {
@@ -83,7 +86,10 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   );
 }
 
-/** Finds a feed by its name or the id of its listing. As in the operations, a name means an ended feed only if no other has it. */
+/**
+ * Finds a feed by its name or the id of its listing.
+ * If several feeds have the name, one that has not ended comes first, as in the operations of `core/`.
+ */
 function feedNamed(feeds: readonly FeedView[], name: string | null): FeedView | undefined {
   const found = feeds.filter((feed) => feed.name === name || feed.listingId === name);
   return found.find(({ state }) => state !== 'ended') ?? found.at(-1);

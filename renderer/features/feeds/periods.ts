@@ -1,4 +1,7 @@
-/** Adapts a feed's period to the strip and the list, which subscriptions use too. */
+/**
+ * Converts a feed's period, such as one hour of readings, to the form that `PeriodStrip` and `PeriodList` display.
+ * The subscription screens share those components. A period in the state `waiting` is shown as `unsold`.
+ */
 import type { FeedPeriodView } from '../../../core/operations/feeds.ts';
 
 export function shownPeriod({ startMs, endMs, state, reason }: FeedPeriodView) {

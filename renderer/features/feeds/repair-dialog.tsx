@@ -1,4 +1,8 @@
-/** The dialogs that mend a source's problem or series. */
+/**
+ * The dialogs with which an owner fixes a problem in a source, the connection that collects a machine's readings.
+ * The owner can answer a question about doubtful readings, edit the rule by which a series (sensor) is read, reset a series, or continue it
+ * with the readings of another one.
+ */
 import { useState } from 'react';
 import type { ProblemView, SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';

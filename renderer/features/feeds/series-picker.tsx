@@ -1,4 +1,7 @@
-/** Lets an owner tick the series of a feed, name them, and promise a range for each. */
+/**
+ * Lets an owner select which series of a source become the columns of a feed or dataset. A series holds the readings of one sensor.
+ * For each selected series, the owner can set a title, a unit and a promised range of values.
+ */
 import { useState } from 'react';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
@@ -14,7 +17,7 @@ import { type ColumnDraft, withTitles } from './feed-draft.ts';
 import styles from './feeds.module.css';
 
 const SERIES_SHOWN = 8;
-/** The series of a new source appear only with their first readings. */
+/** The series are polled, because a new source learns of each series only with its first reading. */
 export const SERIES_REFRESH_MS = 3000;
 
 export function lastValueText({ kind, last, unit }: SourceSeriesView, language: string): string {
@@ -25,9 +28,12 @@ interface PickerProps {
   readonly source: string;
   readonly columns: readonly ColumnDraft[];
   readonly onChange: (columns: readonly ColumnDraft[]) => void;
-  /** Whether a row stands for an interval, so that each column has a rule. */
+  /** Whether each row combines the readings of an interval. If so, the user can choose for each column how they are combined. */
   readonly hasIntervals: boolean;
-  /** The series that a running feed has already. A column that is added later gets no range. */
+  /**
+   * The series that a running feed already has.
+   * If this is set, the range fields are hidden, because a column that is added later gets no range.
+   */
   readonly taken?: readonly Pick<ColumnDraft, 'series' | 'title'>[];
 }
 

@@ -1,4 +1,7 @@
-/** The detail pane of a source: how a machine reaches it, and what has arrived. */
+/**
+ * The detail pane of a source, the connection that collects readings from a machine or folder. It shows the connection's settings and
+ * problems, and the readings that have arrived. From here, the owner can start a feed, share the readings or make a dataset.
+ */
 
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
@@ -41,12 +44,15 @@ import { GapList, RuleList, SeriesList } from './source-lists.tsx';
 import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
 
-/** Readings arrive without an event. */
+/** Sources are polled, because new readings cause no event. */
 export const SOURCE_REFRESH_MS = 3000;
 
 interface DetailProps {
   readonly source: SourceView;
-  /** Known only right after the source was added or its token was replaced. */
+  /**
+   * The access token with which a machine writes to this source.
+   * It is known only right after the source was added or its token was replaced.
+   */
   readonly token: string | null;
   readonly onToken: (source: AddedSource) => void;
   readonly onClose: () => void;

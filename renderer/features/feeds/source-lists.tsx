@@ -1,4 +1,7 @@
-/** The lists of a source's detail pane: series, rules and gaps. */
+/**
+ * Three lists in the detail pane of a source, the connection that collects a machine's readings: its series (one for each sensor) with
+ * their last values, the owner's rules for reading them, and the gaps in the readings.
+ */
 import { useState } from 'react';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';

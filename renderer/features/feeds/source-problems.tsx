@@ -1,4 +1,7 @@
-/** Says why a source's readings do not arrive or are not taken, and offers the step that mends each problem. */
+/**
+ * Explains why a source (a connection to a machine or folder) receives no readings, or cannot use those that it receives.
+ * Problems are grouped by their reason, and have buttons that open the matching repair.
+ */
 
 import { useState } from 'react';
 import { holdsFileBack } from '../../../core/dataset/readings/readings.ts';
@@ -11,7 +14,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './feeds.module.css';
 import { type Repair, RepairDialog } from './repair-dialog.tsx';
 
-/** Returns what stops the source, apart from its questions. */
+/** Returns the error that blocks the source, or null. An open question to the owner does not count as such an error. */
 export const failureOf = ({ obstacle }: SourceView) => (obstacle?.code === 'SOURCE_QUESTION' ? null : obstacle);
 
 /** Returns whether a new source only awaits its first readings. */
@@ -22,7 +25,7 @@ export function SourceProblems({ source }: { readonly source: SourceView }) {
   const inWords = useLocalizedText();
   const language = useLanguage();
   const [repair, setRepair] = useState<Repair | null>(null);
-  // The order stays the same while counts and times change, so no button moves under the pointer.
+  // Sort by a key that ignores the changing counts and times, so no button moves under the pointer.
   const sorted = source.problems.toSorted((first, second) => keyOf(first).localeCompare(keyOf(second)));
   const byReason = (isOpen: boolean) => [
     ...Map.groupBy(
@@ -68,7 +71,7 @@ interface ProblemsProps {
   readonly onRepair: (repair: Repair) => void;
 }
 
-/** Shows the problems of one reason one at a time, because one cause often affects many series. */
+/** Pages through the problems that have the same reason, one at a time, because a single cause often affects many series. */
 function Problems({ source, problems, onRepair }: ProblemsProps) {
   const t = useTexts('repairs');
   const inWords = useLocalizedText();
@@ -121,7 +124,7 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
 
 function repairOf(problem: ProblemView): Repair | null {
   const { action, series } = problem;
-  // A second reset would discard the good readings that followed the first.
+  // Do not offer these repairs again for a closed problem. A second reset would discard the good readings that arrived after the first.
   if (!problem.isOpen && (action === 'reset' || action === 'continue')) return null;
   if (action === 'answer') return { kind: 'split', problem };
   if (problem.code === 'replaced' && action !== null && series !== null) return { kind: 'undo', series };

@@ -1,4 +1,7 @@
-/** Offers ranges for a young feed that has data and promises none. The owner decides, because a period outside a range is not sold. */
+/**
+ * A notice that offers to suggest value ranges for a new feed, once the feed has readings but promises no ranges to its buyers.
+ * The ranges are not applied automatically, because a period with a value outside a range is not sold.
+ */
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -6,14 +9,14 @@ import { Button, Notice, toastError } from '../../ui/index.ts';
 import { ChangeConditions } from './change-conditions.tsx';
 import { numberColumns, trialOf } from './conditions-draft.ts';
 
-/** An owner who wants no ranges is left alone after this time. */
+/** The notice disappears when the feed is this old, because the owner may not want ranges. */
 const YOUNG_MS = 7 * 86_400_000;
 
 export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
   const t = useTexts('feeds');
   const planning = useAction('feed.plan');
   const { state, promise, recent, cadence } = feed;
-  // The ranges of a sealed feed would be public.
+  // Suggest nothing for a sealed feed. Only its partners may know its values, but ranges are public.
   const lacksRanges = !feed.sealed && feed.template === null && promise.between.length === 0 && numberColumns(feed).length > 0;
   const isDue = state === 'running' && lacksRanges && recent.some(({ rows }) => rows > 0) && Date.now() < cadence.firstMs + YOUNG_MS;
   const suggest = () => planning.run(trialOf(feed, { ...promise, coverage: null, maxGapSeconds: null })).catch(toastError);

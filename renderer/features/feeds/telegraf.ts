@@ -1,4 +1,7 @@
-/** Tells a machine how to reach a source that listens for InfluxDB's write API. */
+/**
+ * Builds the configuration with which Telegraf, an agent that collects machine data, sends readings to a Vouchsafe source through
+ * InfluxDB's write API.
+ */
 import type { SourceView } from '../../../core/operations/sources.ts';
 
 /** Returns whether a host and port, such as `127.0.0.1:8086`, can be reached only from this computer. */
@@ -6,7 +9,10 @@ export function isLoopback(address: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?\/?$/i.test(address);
 }
 
-/** A listener on all interfaces has no one name, so `host` stands for it. */
+/**
+ * Returns the output section for Telegraf's configuration file.
+ * If the source listens on all interfaces, `host` replaces the wildcard address.
+ */
 export function telegrafConfiguration(
   { address: url, hasTls }: Pick<SourceView, 'address' | 'hasTls'>,
   token: string,

@@ -1,4 +1,7 @@
-/** Lets an owner open a buyer's template, and match a series to each of its columns. */
+/**
+ * Form fields for a feed that follows a buyer's template. A template fixes the columns and units, so the feeds of many machines fit into
+ * one table. The owner opens the template, and matches a series (one sensor's readings) to each of its columns.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
@@ -23,10 +26,10 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
 import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
 
-/** Each column lists these series, so a larger source is searched. */
+/** The maximum number of series in each column's dropdown. A source with more series gets a search field. */
 const SERIES_LISTED = 100;
 
-/** The mutation asks for a file, and reads it. */
+/** Returns a mutation that lets the user choose a template file, and passes the parsed template to `onRead`. */
 export function useTemplateFile(onRead: (template: Template) => void) {
   return useMutation({
     mutationFn: async () => {
@@ -43,7 +46,7 @@ export function useTemplateFacts(): (template: Template) => KeyValue[] {
   return (template) => [...cadenceFacts(template), facts.check(template), ...facts.deadline(template)];
 }
 
-/** Like {@link useTemplateFacts}, without what an invited machine does not promise. */
+/** Like {@link useTemplateFacts}, but without the check and the deadline, which do not apply to a machine that was invited to a fleet. */
 export function useCadenceFacts(): (template: Template) => KeyValue[] {
   const facts = useFacts();
   return ({ cadence, columns }) => {
@@ -107,7 +110,7 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
 
 type Matching = Pick<MatchesProps, 'template' | 'matches'>;
 
-/** Returns a function that gives the row with each series that leaves. */
+/** Returns a function that builds the summary row which lists each series that is sent, with the column that it fills. */
 export function useLeavingFact(): (matching: Matching) => KeyValue {
   const t = useTexts('feeds');
   return ({ template, matches }) => ({
@@ -119,7 +122,7 @@ export function useLeavingFact(): (matching: Matching) => KeyValue {
   });
 }
 
-/** Shows each conversion with an example, in a form without a plan. */
+/** Shows an example of each unit conversion. Use it in forms that do not show the dry run of `feed.plan`. */
 export function Conversions({ template, matches }: Matching) {
   const examples = template.columns.flatMap((column, place) => {
     const match = matches[place];
@@ -135,7 +138,7 @@ export function Conversions({ template, matches }: Matching) {
 }
 
 const matchOf = (series: SourceSeriesView | undefined): Match | undefined => series && { series };
-/** The option for an empty column. No series has a name with an invisible character. */
+/** The id of the option that leaves a column empty. It cannot collide with a series, because series names have no invisible characters. */
 const NO_SERIES = '\u0000';
 
 interface MatchProps {
@@ -178,7 +181,7 @@ interface AnswersProps {
   readonly onChange: (answers: SeriesAnswers) => void;
 }
 
-/** Asks what the source leaves open: the series' unit, and whether a temperature is a difference. */
+/** Asks the owner for what the source does not state: the series' unit, and whether a temperature is a difference or an absolute value. */
 function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange }: AnswersProps) {
   const t = useTexts('feeds');
   const inWords = useLocalizedText();

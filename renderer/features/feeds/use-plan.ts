@@ -1,4 +1,7 @@
-/** Asks what a feed would do, while the user edits its form. */
+/**
+ * Hooks that fetch a feed's plan while the user edits the feed's form. The plan is a dry run on the source's past readings.
+ * It says which periods would have sold, and suggests settings.
+ */
 import { keepPreviousData, skipToken, useQuery } from '@tanstack/react-query';
 import type { FeedPlanView } from '../../../core/operations/feeds.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
@@ -8,11 +11,11 @@ import { type Completeness, completenessChoice } from './feed-draft.ts';
 
 type Choice = RequestOf<'feed.plan'>;
 
-/** A new source shows its sampling rate only after some readings. */
+/** How often the plan is refetched while a new source has too few readings to measure its sampling rate. */
 const LEARNING_REFRESH_MS = 5000;
 const isLearning = ({ periods, suggestedPromise }: FeedPlanView) => periods.length === 0 && suggestedPromise.coverage === null;
 
-/** `data` is the previous plan until `isCurrent`. */
+/** Returns the plan for `choice`. While a new plan loads, `data` holds the previous one and `isCurrent` is false. */
 export function usePlan(choice: Choice | null) {
   const settled = useSettled(choice);
   const { data, error, isSuccess, isPlaceholderData } = useQuery<FeedPlanView>({
@@ -24,7 +27,10 @@ export function usePlan(choice: Choice | null) {
   return { data, error, isCurrent: isSuccess && !isPlaceholderData && JSON.stringify(settled) === JSON.stringify(choice) };
 }
 
-/** A first plan gives the suggestions, also if the chosen completeness is impossible. A second one has the completeness. */
+/**
+ * Fetches two plans. The first leaves out the chosen completeness, so it gives suggestions even if that completeness is impossible.
+ * The second includes the completeness that the user chose, or the suggested one.
+ */
 export function useSuggestedPlan(choice: Choice | null, chosen: Partial<Completeness>) {
   // The suggestions do not depend on the price.
   const advice = usePlan(choice && { ...choice, price: '0' });
@@ -36,7 +42,9 @@ export function useSuggestedPlan(choice: Choice | null, chosen: Partial<Complete
     advice: choice === null ? undefined : advice.data,
     plan: plan.data,
     error: advice.error ?? plan.error,
-    /** The owner starts only the feed whose plan is on the screen. */
+    /**
+     * The request for starting the feed. It is null until its plan is on the screen, so the owner starts exactly the feed that is shown.
+     */
     planned: plan.isCurrent ? whole : null,
   };
 }

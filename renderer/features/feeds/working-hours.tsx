@@ -1,4 +1,7 @@
-/** The fields for a feed's working hours, and the dialog that changes them. */
+/**
+ * The fields for a feed's working hours, which say when its machine runs (shifts, days off and time zone), and the dialog that changes
+ * them.
+ */
 import { useState } from 'react';
 import { readDaysOff, readShifts } from '../../../core/dataset/typed/hours.ts';
 import { readZone } from '../../../core/dataset/typed/zones.ts';

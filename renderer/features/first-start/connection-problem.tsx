@@ -1,4 +1,7 @@
-/** Shows why the connection test failed, and the sentence for the IT department. */
+/**
+ * Shows why this computer could not connect to the network that the user wants to join, and what to do.
+ * Where it helps, it adds a text that the user can copy and send to the IT department.
+ */
 import { Check, Copy } from 'lucide-react';
 import type { ConnectionProblemView } from '../../../core/operations/connection.ts';
 import { useAction } from '../../api/client.ts';

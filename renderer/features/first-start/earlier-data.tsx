@@ -1,4 +1,7 @@
-/** After "Start over", offers the way back to the locked data. */
+/**
+ * Lets the user undo "Start over" on the welcome screen. A user who cannot unlock the app can start over with an empty installation, but
+ * the old data stays on disk. Each notice here offers to return to one such locked installation.
+ */
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, formatTime, Notice } from '../../ui/index.ts';

@@ -1,9 +1,8 @@
 /**
- * The setup screen. It appears at the first start of the app, and when the user adds a profile.
- * The user can follow an invitation, share data with a partner, try the sample data or restore a profile.
- * An operator can host a network, or run a validator or an authority.
- * At the first start, the user must also choose how to protect the key that encrypts the app's data.
- * This choice comes before any step that stores encrypted data. A newcomer makes it in the form of its profile.
+ * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can follow an invitation, share
+ * data with a partner, try the sample data or restore a profile. An operator can host a network, or run a validator or an authority.
+ * At the first start, the user must also choose how to protect the key that encrypts the app's data, before any step stores encrypted data.
+ * A user who joins a network makes this choice in the profile form.
  */
 
 import { ArrowLeft } from 'lucide-react';
@@ -49,7 +48,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
   const back = () => setWay(null);
   const finishAt = (to = '/') => {
-    // At the very first start, which passes `onWay`, the window has no other screen that the user could have opened.
+    // `onWay` is passed only at the very first start. The user cannot have opened another screen then, so navigate unconditionally.
     if (onWay === undefined) openNext(to);
     else navigate(to);
     onWay?.(false);

@@ -1,4 +1,7 @@
-/** Asks what to do with the invitation to a network, in an installation that is already set up. Nothing is sent before that. */
+/**
+ * The dialog for a user who opens an invitation to a network when the app is already set up. The user can join with a new profile, use the
+ * invitation for a profile that still awaits approval, or discard it. Nothing is sent until the user decides.
+ */
 import { useLocation } from 'wouter';
 import type { NetworkInvitationView } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';

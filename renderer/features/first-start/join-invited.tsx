@@ -1,4 +1,7 @@
-/** Joins the network that an invitation carries. The new profile then accepts the invitation to a share or fleet. */
+/**
+ * The steps for joining a network with an invitation file: the user reviews the network, and creates a profile. For an invitation to a
+ * fleet, the user first enters the maker's code. If the invitation is to a share or fleet, the new profile then accepts it.
+ */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
@@ -31,9 +34,9 @@ export function JoinInvited({ invitation, onBegin, onDone }: JoinProps) {
   };
   const finish = async (profileId: string) => {
     setStage('joined');
-    // After a failure, the invitation still waits. Its dialog then opens, tries again and shows the error.
+    // If accepting fails, the invitation stays pending. Its own dialog then opens, tries again and shows the error.
     if ('title' in invitation || 'template' in invitation) return accepting.mutateAsync(profileId).then(onDone, () => onDone());
-    // Otherwise the next screen would briefly offer the used invitation.
+    // Reload the pending links, or the next screen would briefly offer the used invitation.
     await queries.invalidateQueries({ queryKey: ['app.links'] });
     onDone();
   };

@@ -10,7 +10,10 @@ import { JoinInvited, type OpenedInvitation } from './join-invited.tsx';
 import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 
-/** Returns the invitation with which to join. One to a network comes first, because a share's may lack the admission. */
+/**
+ * Returns the pending invitation with which to join.
+ * An invitation to a network is preferred, because an invitation to a share may lack the operator's advance approval (the admission).
+ */
 export function useOpenedInvitation(): OpenedInvitation | undefined {
   const { invitations, networkInvitations, fleetInvitations } = usePendingLinks();
   return networkInvitations[0] ?? fleetInvitations[0] ?? invitations[0];
@@ -27,7 +30,8 @@ export function JoinNetwork({ onDone }: { readonly onDone: (to?: string) => void
   const [network, setNetwork] = useState<RequestOf<'profile.create'>['network'] | null>(null);
   if (network !== null) return <ProfileForm network={network} restore={false} onDone={() => onDone()} />;
   if (opened !== undefined) return <JoinInvited key={opened.id} invitation={opened} onBegin={() => setBegun(opened)} onDone={onDone} />;
-  // An invitation names its network, and only the file is checked against it.
+  // Do not offer this computer's networks if the user followed a link.
+  // The link names one network, and only a chosen file is checked against it.
   const own = invitation === null ? networks.filter(({ stage, state }) => stage === 'ready' && state !== 'stopped') : [];
   return (
     <Stack gap={4}>

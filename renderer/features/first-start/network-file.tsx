@@ -1,6 +1,6 @@
 /**
- * Lets the user choose a network file. The app verifies the file's signature.
- * The user sees the file's contents and its signer, and then decides whether to accept the file. Nobody is contacted before that.
+ * Lets the user choose a network file, the signed file that lists a network's services.
+ * The app verifies the signature, and shows the file's contents and its signer. No server is contacted until the user accepts the file.
  */
 
 import { useState } from 'react';
@@ -21,7 +21,10 @@ import { useSenderFacts } from './sender-facts.ts';
 
 export interface NetworkFileProps {
   readonly onAccept: (token: string) => void;
-  /** For a newcomer, an invitation is kept whole, and the connection is tested before `onAccept`. */
+  /**
+   * Set if the user is joining the network. A chosen invitation is then opened as an invitation, and not only read as a network file.
+   * The connection is also tested before `onAccept`.
+   */
   readonly isJoining?: boolean;
 }
 
@@ -29,11 +32,11 @@ export function NetworkFile({ onAccept, isJoining = false }: NetworkFileProps) {
   const t = useTexts('first-start');
   const [file, setFile] = useState<FileView | null>(null);
   const opening = useAction('link.openFile');
-  // The content decides, because a mail program may rename an invitation.
+  // Try to open the file as an invitation regardless of its name, because a mail program may have renamed it.
   const take = (chosen: FileView) => {
     if (!isJoining) return setFile(chosen);
     opening.run({ file: chosen.token }).catch((error: unknown) => {
-      // The panel below shows the other errors.
+      // If the file is not an invitation, treat it as a network file. The panel below shows all other errors.
       if (errorViewOf(error).code !== 'INVITATION_UNREADABLE' || chosen.name.includes('.vouchsafe-')) return;
       opening.reset();
       setFile(chosen);
@@ -140,7 +143,7 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
   );
 }
 
-/** With several companies, each has a chain node at its host. */
+/** Lists the network's distinct host names. If several companies run the network, each has a chain node on its own host. */
 function hostsOf({ pkgUrl, rpcUrls }: { readonly pkgUrl: string; readonly rpcUrls: readonly string[] }): string {
   return [...new Set([pkgUrl, ...rpcUrls].map((url) => new URL(url).hostname))].join(', ');
 }

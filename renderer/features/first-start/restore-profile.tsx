@@ -22,7 +22,7 @@ export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   if (task.running) return <TaskSteps task={task} title={t('restore.running')} expected={['read', 'verify', 'write']} />;
   const fromWords = (file: string) => {
     setNetwork(file);
-    // The error is in `words.error`, which the panel below shows.
+    // The error is in `phraseRestore.error`, which the panel below shows.
     words.run({ file }).then(onDone, () => undefined);
   };
   if (network !== null)

@@ -1,4 +1,7 @@
-/** The form that creates a company's node, or only its authority. */
+/**
+ * The setup form for a company that wants to help run a network. It creates the company's node, which has validators, storage and an
+ * authority (the service that admits members and issues their keys). Optionally, it creates only the authority.
+ */
 import type { SubmitEvent } from 'react';
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';

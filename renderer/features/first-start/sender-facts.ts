@@ -1,4 +1,7 @@
-/** The names that an invitation states. Anybody can edit its file, so the sender's name is unconfirmed until a fleet's code is compared. */
+/**
+ * Builds the rows that show an invitation's sender and recipient. Anybody can edit an invitation file, so the sender's name is marked as
+ * unconfirmed. The exception is an invitation to a fleet, once the user has entered the code that its sender gave by phone.
+ */
 import type { NetworkInvitationView } from '../../../electron/ipc-contract.ts';
 import { useTexts } from '../../app/texts.ts';
 import type { KeyValue } from '../../ui/index.ts';

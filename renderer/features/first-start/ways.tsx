@@ -1,4 +1,7 @@
-/** The cards with which the setup begins. */
+/**
+ * The cards and buttons of the welcome screen.
+ * Each starts one way of setting up the app, such as joining a network, trying the sample data or restoring a profile.
+ */
 import { ArchiveRestore, FlaskConical, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useApp } from '../../app/state.tsx';
@@ -16,7 +19,7 @@ interface WaysProps {
 interface WayCard {
   readonly way: Way;
   readonly icon: LucideIcon;
-  /** The name of the card's texts, if it is not the way's. */
+  /** The key of the card's UI texts. The default is `way`. */
   readonly texts?: string;
 }
 
@@ -54,7 +57,7 @@ export function OperatorWays({ onChoose }: WaysProps) {
   );
 }
 
-/** "Share data with a partner": asks which side has the server. */
+/** The step after "Share data with a partner". It asks whether the user hosts the network, or joins an existing one. */
 export function SharingWays({ onChoose }: WaysProps) {
   const t = useTexts('first-start');
   const { profiles } = useApp();

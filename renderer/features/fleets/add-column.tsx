@@ -1,4 +1,7 @@
-/** The dialogs that add columns to a fleet's table. */
+/**
+ * Two dialogs that add columns to a fleet's table, which collects the readings of many similar machines. One adds a column for further
+ * readings. The other adds the check columns, which say whether the data met the fleet's template, and why not.
+ */
 import { useState } from 'react';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import type { AddedColumn, FleetView } from '../../../core/operations/fleets.ts';

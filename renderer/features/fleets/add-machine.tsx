@@ -1,4 +1,7 @@
-/** The dialogs that add a machine or replace its feed. The feed is checked against the template before anything is bought. */
+/**
+ * The dialogs with which a buyer adds a machine to a fleet, or replaces a machine's feed. A fleet collects the feeds of many machines in
+ * one table, so each feed must fit the fleet's template of columns. That is checked before anything is bought.
+ */
 import { useState } from 'react';
 import type { FleetView } from '../../../core/operations/fleets.ts';
 import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -19,9 +22,9 @@ import { useFeedChoice } from './feed-choice.tsx';
 
 interface Checked extends ResponseOf<'fleet.check'> {
   readonly choice: RequestOf<'fleet.add' | 'link.addMachine'>;
-  /** Only for an invitation. */
+  /** Whether the invitation claims that the share is sealed. Set only if the feed came from an invitation file. */
   readonly share?: ClaimedSeal;
-  /** Set if the buyer must subscribe first. */
+  /** The feed's catalogue entry, if the buyer must subscribe to it first. */
   readonly entry: PricedEntry | null;
 }
 
@@ -63,7 +66,7 @@ function ChooseDialog({ fleet, replaced, onChecked, onClose }: ChooseProps) {
   const check = async (choice: Checked['choice']) => {
     if ('file' in choice) return onChecked({ ...(await call('link.checkMachine', choice)), choice, entry: null });
     const result = await call('fleet.check', choice);
-    // A subscription that is over can join too, with its deliveries.
+    // A feed that was chosen by its subscription needs no new one. Even an ended subscription can join the fleet, with its past deliveries.
     const mustSubscribe = way === 'link' && result.subscriptionId === null;
     onChecked({ ...result, choice, entry: mustSubscribe ? await call('listing.get', { listing: choice.listing }) : null });
   };
@@ -124,7 +127,9 @@ function AddDialog({ checked: { choice, entry, subscriptionId, fromMs, warnings,
   );
 }
 
-/** Asks for consent, and then shows the code until the first delivery. */
+/**
+ * Asks the buyer to consent to an accepted invitation. Then shows the code that the owner must confirm, until the first delivery arrives.
+ */
 function InvitedDialog({ shareId, onClose }: { readonly shareId: string; readonly onClose: () => void }) {
   const t = useTexts('shares');
   const invitation = useInvitation(shareId);

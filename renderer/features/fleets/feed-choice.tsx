@@ -1,4 +1,7 @@
-/** The fields that name a feed: by its link, by one of the buyer's subscriptions, or by a file. */
+/**
+ * Form fields with which a buyer chooses a feed, when creating a fleet of machines or adding a machine to one.
+ * The buyer can paste the feed's link, select an existing subscription, or choose a file.
+ */
 import { type ReactNode, useState } from 'react';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -6,7 +9,10 @@ import { ErrorPanel, Select, TextField, usePersonName } from '../../ui/index.ts'
 
 type Way = 'link' | 'subscription' | 'file';
 
-/** `listing` is null until a link or a subscription is chosen. The caller keeps the file. */
+/**
+ * Returns the fields and the current choice. `listing` is null until a link or a subscription is chosen.
+ * The caller provides the file field, and holds the chosen file.
+ */
 export function useFeedChoice(label: string, file: { readonly label: string; readonly field: ReactNode }) {
   const t = useTexts('fleets');
   const ofListings = useTexts('listings');

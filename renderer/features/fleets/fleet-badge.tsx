@@ -1,4 +1,7 @@
-/** Sums up the health of a fleet's machines. */
+/**
+ * A badge that sums up a fleet, the group of machines whose readings a buyer collects in one table.
+ * It shows how many machines need attention, or otherwise how many are working.
+ */
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge } from '../../ui/index.ts';

@@ -1,4 +1,7 @@
-/** The detail pane of a fleet: its machines, their readings, its customers, its table and its template. */
+/**
+ * The detail pane of a fleet, which collects the readings of many similar machines in one table. Its tabs show the machines, the invited
+ * customers who own them, the readings, and details such as the template that defines the table's columns.
+ */
 import { Plus, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
@@ -43,7 +46,7 @@ interface FleetProps {
   readonly onClose: () => void;
 }
 
-/** `error` says why `fleet` may be out of date. */
+/** `error` is set if the last reload failed, so `fleet` may be out of date. */
 export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly error: Error | null }) {
   const t = useTexts('fleets');
   const ofSubscriptions = useTexts('subscriptions');

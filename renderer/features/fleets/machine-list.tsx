@@ -1,4 +1,7 @@
-/** Lists the machines of a fleet, worst first. */
+/**
+ * Lists the machines of a fleet, whose readings a buyer collects in one table. Each row shows a machine's state and its last delivery, and
+ * lets the buyer replace its feed or remove it. The machines with the worst problems come first.
+ */
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -154,13 +157,16 @@ function useColumns(
   ];
 }
 
-/** Only a machine that came by an invitation has a share. */
+/**
+ * Shows who can read a machine's data.
+ * This is known only for a machine that was added by invitation, because only such a machine has a share.
+ */
 function MachineReaders({ machine }: { readonly machine: MachineRow }) {
   const readers = machine.invitation?.readers ?? machine.readers;
   return readers === null ? '–' : <Readers level={readers.level} />;
 }
 
-/** A machine whose data flows can still need attention. It must not show as merely working. */
+/** Shows a machine's state. A machine can need attention even while its data arrives, and then gets a warning instead of "working". */
 function MachineBadge({ machine: { health, needsAttention, findings, notInTable } }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   if (!needsAttention || health.needsAttention) return <HealthBadge health={health} />;
@@ -191,7 +197,7 @@ function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const notes = useNotes(machine);
   const { invitation, readers } = machine;
-  // A customer has compared the maker's one code instead.
+  // An invited customer's machine shows no code of its own, because the customer has already compared the maker's code.
   const code = machine.customer === null ? (machine.code ?? machine.sealedCode) : null;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
   return (

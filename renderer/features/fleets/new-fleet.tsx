@@ -1,4 +1,7 @@
-/** The dialog that creates a fleet. */
+/**
+ * The dialog in which a buyer creates a fleet, one table that collects the readings of many similar machines.
+ * The table's columns come from a template file or from an existing feed. The buyer also chooses where the table is stored.
+ */
 import { useState } from 'react';
 import { fleetOnChain } from '../../../core/operations/fleets.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';

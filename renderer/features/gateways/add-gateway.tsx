@@ -1,4 +1,7 @@
-/** Adds a gateway. The main process asks for its folder, and for its passphrase in the secret window. */
+/**
+ * The dialog that adds a gateway, an unattended computer that runs sources and feeds for this profile. The user enters its name and its
+ * coins, and the main process then asks for a folder and a passphrase. Finally, the dialog shows the commands to run on the gateway.
+ */
 import { useState } from 'react';
 import { delegateName, gatewayCommands } from '../../../core/operations/delegates.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';

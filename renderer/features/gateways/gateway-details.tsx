@@ -1,4 +1,7 @@
-/** What the chain shows of a gateway's work, and the way to its confirmed name. */
+/**
+ * Shows the latest deliveries of a gateway, an unattended computer that trades for this profile. They are read from the chain, because the
+ * gateway runs elsewhere. A button lets the user ask the operator to confirm a company name for the gateway.
+ */
 import { useState } from 'react';
 import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useCall } from '../../api/client.ts';
@@ -9,7 +12,7 @@ import { GatewayNameDialog } from './gateway-name-dialog.tsx';
 
 export function GatewayDetails({ delegate: { number, state } }: { readonly delegate: DelegateView }) {
   const t = useTexts('gateways');
-  // The trades of another computer cause no event in this profile.
+  // Poll the deliveries, because the trades of another computer cause no event in this profile.
   const deliveries = useCall('delegate.deliveries', { number }, { everyMs: 15_000 });
   const names = useCall('naming.list', {}).data;
   const [isNaming, setNaming] = useState(false);

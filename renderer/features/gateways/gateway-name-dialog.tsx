@@ -1,4 +1,7 @@
-/** Says what a gateway's confirmed name reveals, and asks for it. */
+/**
+ * The dialog that asks the network's operator to confirm a public name for a gateway, an unattended computer that trades for this profile.
+ * The user must first acknowledge what the name reveals to other members.
+ */
 import { useState } from 'react';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

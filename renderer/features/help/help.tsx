@@ -1,4 +1,7 @@
-/** Opens the help in a dialog. It lies above every screen, so it keeps a half-filled form, and also works while the app is locked. */
+/**
+ * Shows the built-in manual in a dialog above the current screen.
+ * Opening the help therefore keeps a half-filled form, and also works while the app is locked.
+ */
 import { CircleHelp } from 'lucide-react';
 import { createContext, lazy, type ReactNode, Suspense, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';

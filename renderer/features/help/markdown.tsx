@@ -11,7 +11,7 @@ export function Markdown({ page, onFollow }: { readonly page: string; readonly o
   function one(token: MarkedToken): ReactNode {
     switch (token.type) {
       case 'heading':
-        // The dialog's title is the heading of level 2.
+        // The dialog's title is an `h2`, so the page's headings start at `h3`.
         return createElement(`h${Math.min(token.depth + 2, 6)}`, { 'data-anchor': anchorOf(token.text), tabIndex: -1 }, all(token.tokens));
       case 'paragraph':
         return <p>{all(token.tokens)}</p>;

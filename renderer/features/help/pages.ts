@@ -2,7 +2,7 @@
 import { lexer, type Token } from 'marked';
 import { errorReference } from './start-pages.ts';
 
-/** Where the help is: a page, and optionally one of its headings. */
+/** A location in the help: a page, and optionally one of its headings. */
 export interface HelpPlace {
   readonly page: string;
   readonly anchor?: string;

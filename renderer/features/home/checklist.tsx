@@ -1,4 +1,7 @@
-/** "Your first trade": the checklist on Home, and the banner that shows the next step on other screens. */
+/**
+ * "Your first trade" guides a new user through one whole trade. This file has the checklist on the Home screen, and the banner that shows
+ * the next step on other screens. In the sample network the user plays both owner and buyer, so a step may switch profiles.
+ */
 import { Check, X } from 'lucide-react';
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -105,7 +108,7 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
   if (trade === null || (path === '/' && trade.next !== undefined)) return null;
   const { next, steps } = trade;
   const target = next ?? trade.result;
-  // The sample's instructions are about the filled form or one tab, and not about the other pages of that screen.
+  // For these steps of the sample, the path must match exactly, because their instructions describe one prefilled form or one tab.
   const isThere =
     trade.isSample && ['ask', 'see', 'validators'].includes(target.id) ? path === target.to : screenOf(target.to) === screenOf(path);
   return (

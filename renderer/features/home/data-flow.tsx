@@ -1,4 +1,7 @@
-/** Home's card with the health of sources, feeds, subscriptions and fleets. Those that need the user come first. */
+/**
+ * The card on the Home screen that shows whether data is flowing through the profile's sources, feeds, subscriptions and fleets.
+ * Entries that need the user's attention come first.
+ */
 import { useState } from 'react';
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { HealthEntryView } from '../../../core/operations/health.ts';

@@ -1,6 +1,6 @@
 /**
- * Computes a profile's progress through the steps of a first trade.
- * The progress is derived from the profile's trades. Only the sample's last step is stored, as a setting.
+ * Computes a profile's progress through the checklist "Your first trade" on the Home screen. The progress is derived from the profile's
+ * trades. Only the last step of the sample network's checklist, viewing how the trade was protected, is stored as a setting.
  */
 
 import { isOver } from '../../../core/operations/offer-states.ts';
@@ -31,7 +31,7 @@ export interface FirstTrade {
   readonly next: FirstStep | undefined;
   /** Whether the program is working on the next step. */
   readonly isInProgress: boolean;
-  /** What the user sees in the end. */
+  /** The screen that the checklist points to once all steps are done. */
   readonly result: Pick<FirstStep, 'to' | 'by'> & { readonly id: 'earnings' | 'received' | 'validators' };
 }
 
@@ -50,7 +50,7 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
     const by = playing(['ask', 'buy', 'see'].includes(id) ? 'consumer' : 'owner');
     return { id, isDone: id === 'see' ? isPaid && isDone : isPaid || isDone, to, by };
   });
-  // A membership that has not loaded is neither done nor the next step.
+  // While the membership is still loading, do not show "join" as the next step.
   const next = steps.find(({ id, isDone }) => !isDone && (id !== 'join' || world.identity !== null));
   const outcome: FirstTrade['result'] = buysFirst
     ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }
@@ -79,7 +79,7 @@ function stepStates(
     ask: [isOffered || open.open > 0 || mine.open > 0, isSample ? '/requirements/new/sample' : '/requirements/new'],
     offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId ?? (isSample ? mine.items[0]?.requestId : undefined))],
     wait: [isOffered, request],
-    // The sample's purchase lasts until the data has arrived.
+    // In the sample, this step is done only once the data has arrived.
     buy: [!isSample && reached(1) !== undefined, request],
     see: [isSample && app.settings.hasSeenProtection === true, `/received/${paidOfferId}/protection`],
     receive: [false, request],

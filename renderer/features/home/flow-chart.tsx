@@ -1,4 +1,7 @@
-/** The small chart of a feed or subscription: the latest day of its first series. */
+/**
+ * The small chart that the Home screen shows for a feed or subscription.
+ * It draws the last 24 hours of readings in the first numeric series.
+ */
 import { useQuery } from '@tanstack/react-query';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ViewerSubject } from '../../../core/operations/viewer.ts';

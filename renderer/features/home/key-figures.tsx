@@ -21,12 +21,15 @@ function useTradeFigures(side: RoleName, roles: readonly RoleName[], nowSeconds:
   return { thisMonth, running: running?.total ?? null };
 }
 
-/** Returns what the statements of this month and the last one ask for. Only the operator knows whether the last one has been paid. */
+/**
+ * Returns the amounts that the member owes or is owed, according to the statements of this month and last month.
+ * Only the operator knows whether last month's amount has been paid.
+ */
 function useDebts(nowSeconds: number, enabled: boolean): (Figure & { readonly isDebt: boolean })[] {
   const t = useTexts('home');
   const language = useLanguage();
   const debtOf = useDebt();
-  // A delegate's trades and a new rate cause no event here.
+  // Poll the statements, because neither a new exchange rate nor the trades of the profile's background process cause an event here.
   const months = useCall('statement.list', {}, { enabled, everyMs: 60_000 }).data ?? [];
   const lastMonth = utcMonthOf(new Date(nowSeconds * 1000).setUTCDate(0));
   return months.flatMap(({ month, isOver, isSettled, owed, money, currency }) => {
@@ -47,7 +50,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const debts = useDebts(nowSeconds, identity?.state === 'enrolled');
   const count = (value: number) => (isLoading || error !== null ? null : value);
   const balance = identity && balanceOf(identity.pseudonyms);
-  // A plain transfer of coins has no event, and a new member waits for its first coins.
+  // Poll while a new member waits for the first coins, because a plain transfer causes no event.
   useCall('identity.get', {}, { enabled: typeof balance === 'string' && roundsToZero(balance), everyMs: 10_000 });
   const ofRole: Record<RoleName, readonly Figure[]> = {
     owner: [
@@ -61,7 +64,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
       { label: t('figure.offered'), value: bought.running, to: '/requirements' },
     ],
   };
-  // The operator hands out coins, so their worth is no money that the member has.
+  // Show the balance only in coins. The operator hands out coins, so their value in a currency is not money that the member owns.
   const coins = { label: t('figure.balance'), value: balance && <Amount wei={balance} />, to: '/settings/identity' };
   const figures = roles.flatMap((role) => ofRole[role]).filter(({ value }) => value !== 0);
   return (

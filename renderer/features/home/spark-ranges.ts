@@ -1,9 +1,14 @@
-/** Spaces the points of a series evenly, as a sparkline needs them. */
+/**
+ * Prepares a time series for a sparkline, a small chart that needs evenly spaced values.
+ * The points are grouped into time steps of equal length, each with its least and greatest value.
+ */
 import type { ViewerTrace } from '../../../core/operations/viewer.ts';
 
 type Range = readonly [least: number, greatest: number] | null;
 
-/** Returns one range for each step. A step without a point continues the point before it, which is a reading or a gap. */
+/**
+ * Returns one range for each time step, or null for a gap. A step without a point repeats the previous point, which may itself be a gap.
+ */
 export function sparkRanges({ at, least, greatest }: Pick<ViewerTrace, 'at' | 'least' | 'greatest'>, step: number): Range[] {
   const ranges: Range[] = [];
   const first = Math.floor((at[0] ?? 0) / step);

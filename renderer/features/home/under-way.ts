@@ -22,7 +22,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const sells = { enabled: trader?.roles.includes('owner') ?? false };
   const offers = useCall('offer.list', { state: 'under-way', limit: TRADES_MAX }, trades);
   const paid = useCall('offer.list', { state: 'paid', limit: 1 }, trades);
-  // Only the payments include what a delegate has sold.
+  // Also query the payments, because only they include the sales of the profile's delegate (its background process for feeds).
   const sold = useCall('offer.payments', { side: 'owner', limit: 1 }, sells);
   const datasets = useCall('dataset.summary', {}, sells);
   const watched = useCall('watch.get', {}, sells);

@@ -1,4 +1,7 @@
-/** Builds Home's two lists: items waiting for the user, and items waiting for others. */
+/**
+ * Builds the two to-do lists of the Home screen: items that wait for the user, and items that wait for somebody else.
+ * An item is, for example, a running trade, a request that the user can meet, or a missing backup.
+ */
 
 import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
@@ -15,7 +18,7 @@ export interface WaitingItem {
   readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
   /** Identifies the UI text to show. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
-  /** In wei. The text can name it as `price`. */
+  /** A price in wei, which fills the text's placeholder `price`. */
   readonly price?: string;
   /** The name of the dataset, request or network, if there is one. */
   readonly subject: string | null;
@@ -35,7 +38,7 @@ export interface UnderWay {
   readonly paidOfferId: string | null;
   readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
-  /** The first requests that the user can meet, and the first of the user's own requests that wait. */
+  /** The first page of other members' requests that the user can meet (`open`), and of the user's own waiting requests (`mine`). */
   readonly open: ResponseOf<'requirement.open'>;
   readonly mine: ResponseOf<'requirement.mine'>;
   readonly outbox: ResponseOf<'outbox.list'>;
@@ -51,7 +54,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   const forMe: WaitingItem[] = [];
   const forOthers: WaitingItem[] = [];
   for (const offer of world.offers) {
-    // Home shows such a trade among the running tasks, or in the queue.
+    // Skip these trades, because Home already shows them among the running tasks or in the queue.
     if (offer.isInProgress || offer.isQueued) continue;
     if (offer.side === 'owner') {
       if (isOver(offer)) continue;
@@ -91,7 +94,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   return { forMe: forMe.toSorted(soonest), forOthers: forOthers.toSorted(soonest) };
 }
 
-/** An older backup no longer counts as protection. */
+/** Home asks for a new backup when the last one is older than this. */
 const BACKUP_DAYS = 30;
 const isBackupOld = (savedAtMs: number, nowMs: number) => nowMs - savedAtMs > BACKUP_DAYS * 86_400_000;
 
@@ -146,7 +149,7 @@ function addOwn(
       dueAt: unfinished ? null : requirement.terms.deadline,
     });
   }
-  // The queue and the tasks show the steps that are not signed yet.
+  // Count only the transactions that were sent. Steps that are not signed yet already appear in the queue and the tasks.
   const sent = outbox.filter(({ state }) => state === 'sent');
   if (sent.length > 0) {
     forOthers.push({

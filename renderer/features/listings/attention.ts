@@ -1,4 +1,7 @@
-/** Counts the listings, sources, feeds and subscriptions that need the user. */
+/**
+ * Counts the items that need the user's attention, for the badges in the navigation rail.
+ * These are buyers who wait for approval, and sources, feeds, subscriptions and fleets that have a problem.
+ */
 import type { ListingBuyerView } from '../../../core/operations/listings.ts';
 import type { ProfileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -13,13 +16,13 @@ export function useHealth(trader: ProfileView | null) {
   return { entries: entries.data ?? [], fleets: fleets.data ?? [], error: entries.error ?? fleets.error };
 }
 
-/** Returns a count for each screen's name. */
+/** Returns how many items need attention on each screen, by the screen's name. */
 export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<string, number>> {
   const ofDelegate = { enabled: trader !== null && trader.delegate !== null };
   const listings = useCall('listing.mine', {}, { enabled: trader?.roles.includes('owner') === true }).data?.items ?? [];
   const feeds = useCall('feed.list', {}, ofDelegate).data ?? [];
   const { entries, fleets } = useHealth(trader);
-  // A feed that only follows its source is no second problem.
+  // If a feed is in trouble only because of its source, count the problem once, for the source.
   const troubled = entries.filter(({ health }) => health.needsAttention && health.cause !== 'source');
   const subscriptions = troubled.filter(({ about }) => about.kind === 'subscription').length;
   return {

@@ -1,9 +1,13 @@
-/** The bounds that an owner can type for a column of a listing's conditions, and how they become claims. */
+/**
+ * When an owner sells a dataset, the listing can promise bounds for each column: a least value, a greatest value, and a minimum number of
+ * values. This module converts between those form fields and the listing's conditions.
+ * In the conditions, a slot is one column, and a claim is one bound on that column.
+ */
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { boundOf, type Claim, type RequirementSlot } from '../../../core/proofs/conditions/words.ts';
 
-/** Each is named after its fact. Only `greatest` is an upper bound. */
+/** Each bound has the name of the statistic (a claim's `fact`) that it limits. Only `greatest` is an upper bound. */
 export type Bound = 'least' | 'greatest' | 'values';
 /** Has only the bounds that the owner has changed. */
 export type TypedBounds = Readonly<Partial<Record<Bound, string>>>;
@@ -21,7 +25,10 @@ export function typedBound(slot: RequirementSlot, bound: Bound, mark: DecimalMar
 export const readBound = (bound: Bound, typed: string, mark: DecimalMark) =>
   bound === 'values' ? readCount(typed, mark) : readNumber(typed, mark);
 
-/** An empty bound promises nothing, and all other claims stay as they are. Returns null if a bound is unclear. */
+/**
+ * Applies the typed bounds to a column's claims. An empty field removes its claim, and all other claims stay unchanged.
+ * Returns null if a typed bound is invalid.
+ */
 export function withBounds(slot: RequirementSlot, typed: TypedBounds, mark: DecimalMark): RequirementSlot | null {
   let { claims } = slot;
   for (const fact of boundsOf(slot)) {

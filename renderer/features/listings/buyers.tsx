@@ -1,4 +1,7 @@
-/** The buyers of a listing or a feed. The owner approves those who ask, and can refuse any. */
+/**
+ * Lists the buyers of a listed dataset or a feed, with what each has paid.
+ * The owner can approve the buyers who ask for access, and can refuse any buyer.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { type Admitted, type ListingBuyerView, refusalEffect } from '../../../core/operations/listings.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -9,7 +12,7 @@ import styles from './listings.module.css';
 interface BuyersProps {
   readonly buyers: readonly ListingBuyerView[];
   readonly admits?: Admitted;
-  /** The newest version of a feed. */
+  /** The newest version of a feed's listing. Buyers who still use an earlier version get a note. */
   readonly newest?: number;
   readonly onDecide: (decision: { readonly buyer: string; readonly approved: boolean }) => Promise<unknown>;
 }

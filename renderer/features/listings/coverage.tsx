@@ -1,4 +1,7 @@
-/** Shows how complete each column of a period is, and which of that is proved. Owner and buyer see the same. */
+/**
+ * Shows how complete the readings are in one period of a feed, such as one hour. For each column, the table gives the share of the expected
+ * values that are present, the gaps, and which of these figures are proved. The owner and the buyer see the same table.
+ */
 import type { ColumnCoverage } from '../../../core/sharing/listings/coverage.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -11,7 +14,7 @@ export function percentText(percent: number, language: string): string {
   return new Intl.NumberFormat(language, { style: 'unit', unit: 'percent', maximumFractionDigits: 4 }).format(percent);
 }
 
-/** The first column is the time, which stands for the rows. */
+/** Shows one table row for each column. The first column is the time, so its figures describe the period's rows as a whole. */
 export function CoverageTable({ columns = [] }: { readonly columns: readonly ColumnCoverage[] | undefined }) {
   const t = useTexts('listings');
   if (columns.length === 0) return <Text tone="quiet">{t('coverage.gone')}</Text>;

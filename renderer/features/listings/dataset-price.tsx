@@ -1,4 +1,7 @@
-/** A dataset's price, as its owner sees it: the listing, its link, its buyers and the limit of deposits. */
+/**
+ * Shows an owner the listing with which a dataset is on sale: its price, link, buyers and earnings.
+ * Each offer locks a deposit, so the owner can also limit the total of those deposits here.
+ */
 import { useState } from 'react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OwnListingView } from '../../../core/operations/listings.ts';

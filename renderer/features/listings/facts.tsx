@@ -1,4 +1,7 @@
-/** The facts that owners and buyers both read about a listing: its price, its rhythm and its promises. */
+/**
+ * Formats the facts about a listing (a dataset or feed with a price) for the screens of both owners and buyers: its price, the conditions
+ * that it promises, and a feed's period and working hours.
+ */
 
 import { shiftsText } from '../../../core/dataset/typed/hours.ts';
 import type { WorkingHours } from '../../../core/dataset/working-hours.ts';

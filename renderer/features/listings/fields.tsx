@@ -13,7 +13,7 @@ export function Fields({ children, narrow = false }: { readonly children: ReactN
   return <div className={classNames(styles.fields, narrow && styles.narrow)}>{children}</div>;
 }
 
-/** Returns a function that says why a typed text is refused. An empty field has no problem yet. */
+/** Returns a function that gives the error message for an invalid input, or null. An empty field gets no message. */
 export function useProblem(): (
   read: Typed<unknown>,
   kind: 'amount' | 'number' | 'whole' | 'day' | 'shifts' | 'daysOff' | 'zone',
@@ -38,7 +38,10 @@ interface Choice<Value> {
   readonly onChange: (value: Value) => void;
 }
 
-/** `approval` says whether the buyers with the link need the owner's approval too. */
+/**
+ * Lets the owner choose who may buy.
+ * If only members with the link may buy, `approval` adds a checkbox that also requires the owner's approval.
+ */
 export function AdmitsField({ value, onChange, approval }: Choice<Admitted> & { readonly approval?: Choice<boolean> }) {
   const t = useTexts('listings');
   return (
@@ -59,7 +62,7 @@ export function AdmitsField({ value, onChange, approval }: Choice<Admitted> & { 
   );
 }
 
-/** The value says whether the readings are checked on delivery. */
+/** Lets the owner choose how the readings are checked: on delivery (true), or by proofs (false). */
 export function CheckField({ value, onChange }: Choice<boolean>) {
   const t = useTexts('listings');
   const ofRequests = useTexts('my-requests');

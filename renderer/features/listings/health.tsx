@@ -7,7 +7,7 @@ import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, formatTime, Notice, Stack, StateBadge, Text, type Tone } from '../../ui/index.ts';
 import { useIsOffline } from '../queue/use-queue.ts';
 
-/** Returns a key of states.json. What needs no attention is named by its cause. */
+/** Returns the badge's text key in states.json. A harmless state, such as a pause, is labelled with its cause. */
 function labelOf({ state, cause, needsAttention }: HealthView): string {
   if (cause === 'question' || (!needsAttention && ['waiting', 'off-hours', 'paused', 'ended', 'unknown'].includes(cause))) return cause;
   return state === 'stopped' ? 'halted' : state;
@@ -18,7 +18,10 @@ function toneOf({ state, cause, needsAttention }: HealthView): Exclude<Tone, 'ac
   return cause === 'flowing' ? 'success' : 'neutral';
 }
 
-/** The window keeps the last health that it got. While the delegate's process is down, that is no evidence. */
+/**
+ * Returns whether the profile's delegate, the process that runs its sources, feeds and subscriptions, is down.
+ * The window's cached health is then out of date, and must not be shown as working.
+ */
 export function useIsDelegateDown(): boolean {
   const profile = useProfile();
   const services = useCall('app.services', {}).data ?? [];
@@ -30,7 +33,10 @@ export function HealthBadge({ health }: { readonly health: HealthView }) {
   return <StateBadge state={labelOf(health)} tone={toneOf(health)} />;
 }
 
-/** Offline, the hosts and the advice for an IT department are behind the banner, so one sentence is enough. */
+/**
+ * Returns the reason and the remedy for a health state.
+ * While the network is offline, one short sentence replaces them, because the offline banner has the details.
+ */
 export function useHealthReason(health: HealthView): Pick<HealthView, 'why' | 'remedy'> {
   const t = useTexts('listings');
   return useIsOffline() && health.cause === 'offline' ? { why: t('health.offline'), remedy: null } : health;
@@ -45,7 +51,7 @@ export function HealthNotice({ health, error }: { readonly health: HealthView; r
   const { sinceMs } = health;
   const { why, remedy } = useHealthReason(health);
   const panel = <ErrorPanel error={error} compact />;
-  // A source shows its questions itself, and the badge says all about an end.
+  // These cases need no notice: a source shows its own questions, and the badge already says that something has ended.
   if (health.state === 'working' || health.cause === 'question' || health.cause === 'ended') return panel;
   const state = ofStates(labelOf(health));
   const title = sinceMs === null ? state : t('health.since', { state, time: formatTime(sinceMs, language) });

@@ -1,4 +1,4 @@
-/** The setting that decides whether feeds and subscriptions go on while the app is locked. */
+/** The switch for the setting "Keep running while locked", which lets sources, feeds and subscriptions continue while the app is locked. */
 import { type ReactNode, useState } from 'react';
 import { call } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
@@ -11,7 +11,10 @@ export function KeepRunning() {
   return <KeepRunningSwitch isOn={useApp().settings.keepRunning} onChange={setKeepRunning} />;
 }
 
-/** The question of a form that starts a source, feed or subscription. It suggests yes. Call `save` once the start has succeeded. */
+/**
+ * Offers the setting in a form that starts a source, feed or subscription, unless it is already on. The switch defaults to on.
+ * Call `save` once the start has succeeded.
+ */
 export function useKeepRunningChoice(): { readonly field: ReactNode; save(): void } {
   const isAsked = !useApp().settings.keepRunning;
   const [isWanted, setWanted] = useState(true);

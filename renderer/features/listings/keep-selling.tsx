@@ -1,4 +1,7 @@
-/** The owner's consent that the profile's delegate sells its own copy of a dataset, also while the app is locked. */
+/**
+ * The checkbox with which an owner lets a dataset keep selling while the app is locked.
+ * This needs consent, because the dataset is then copied to the profile's delegate, a background process with its own key and account.
+ */
 import { type ReactNode, useState } from 'react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
@@ -6,7 +9,10 @@ import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Checkbox } from '../../ui/index.ts';
 
-/** Suggests yes, unless the dataset has a further pseudonym: everybody can link the delegate to the first one. */
+/**
+ * The box is ticked by default only if the dataset belongs to the profile's first pseudonym.
+ * Everybody can link the delegate to that pseudonym, so the delegate could expose the owner of a dataset under another one.
+ */
 export function useKeepSelling({ owner }: Pick<DatasetView, 'owner'>): { readonly field: ReactNode; readonly isWanted: boolean } {
   const first = useCall('identity.get', {}).data?.pseudonyms[0]?.address;
   const [chosen, choose] = useState<boolean | null>(null);
@@ -20,7 +26,7 @@ interface FieldProps {
   readonly onChange: (isWanted: boolean) => void;
 }
 
-/** A form with a price puts this field inside `UsesCoins`, so that a first seller reads which coins are set aside. */
+/** A form with a price wraps this field in `UsesCoins`, so even an owner who has never used coins reads that coins are set aside. */
 function KeepSelling({ isWanted, isFirst, onChange }: FieldProps) {
   const t = useTexts('listings');
   const { settings, collecting } = useApp();

@@ -108,7 +108,7 @@ export function OrderState({ order }: { readonly order: OrderView }) {
   );
 }
 
-/** Opens the data as soon as it has arrived. */
+/** The detail pane of an order. It redirects to the received data as soon as that has arrived. */
 export function OrderDetail({ requestId, onClose }: { readonly requestId: string; readonly onClose: () => void }) {
   const t = useTexts('received');
   const priceOf = usePriceText();

@@ -1,4 +1,7 @@
-/** Shows periods: those of a planned feed as a strip, and those of a feed or a subscription as a list. */
+/**
+ * Shows the periods of a feed with their states. A period, such as one hour of readings, is the unit in which a feed is sold. `PeriodStrip`
+ * draws them as a row of coloured cells, to preview a planned feed. `PeriodList` lists those of a running feed or subscription.
+ */
 import { type ReactNode, useState } from 'react';
 import type { LocalizedText } from '../../../electron/language.ts';
 import { localeOf } from '../../../electron/language.ts';
@@ -37,7 +40,7 @@ const tones: Record<(typeof appearances)[State], Tone> = {
   open: 'neutral',
 };
 
-/** The state in which a period with a finding is shown. */
+/** Maps each kind of problem found in a period to the state in which that period is shown. */
 export const findingStates = { outside: 'out-of-range', incomplete: 'incomplete', skipped: 'skipped' } as const;
 
 export interface ShownPeriod {
@@ -94,7 +97,7 @@ interface ListedPeriod extends ShownPeriod {
   readonly facts: readonly (string | false)[];
   readonly coverage: number | null;
   readonly longestGapMs: number | null;
-  /** Whether the period's table can be measured. */
+  /** Whether the period has data whose coverage can be shown. */
   readonly hasData: boolean;
 }
 

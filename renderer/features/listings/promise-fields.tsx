@@ -1,4 +1,7 @@
-/** Lets an owner choose the columns of a dataset that get a promise, and change their bounds. */
+/**
+ * The fields in which an owner edits what a dataset's listing promises to buyers.
+ * The owner chooses the columns that get conditions, and sets their bounds, such as the least and greatest value.
+ */
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import type { RequirementSlot } from '../../../core/proofs/conditions/words.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -11,10 +14,10 @@ import { Fields, useProblem } from './fields.tsx';
 
 interface PromisesProps {
   readonly words: RequirementWordsView;
-  /** The places of the columns about which the owner promises nothing. */
+  /** The indexes of the columns about which the owner promises nothing. */
   readonly leftOut: readonly number[];
   readonly onChange: (leftOut: readonly number[]) => void;
-  /** The changed bounds, by the place of their column. */
+  /** The changed bounds, by the index of their column. */
   readonly typed: Readonly<Record<number, TypedBounds>>;
   readonly onType: (typed: PromisesProps['typed']) => void;
 }

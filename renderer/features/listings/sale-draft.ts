@@ -1,4 +1,4 @@
-/** The form of a dataset's sale, and how it becomes a request for `listing.add`. */
+/** The state of the form with which an owner puts a dataset on sale, and its conversion into a request for `listing.add`. */
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { Admitted, OwnListingView } from '../../../core/operations/listings.ts';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
@@ -17,19 +17,19 @@ export interface SaleDraft {
   readonly description: string;
   readonly keywords: string;
   readonly admits: Admitted;
-  /** Applies only to an unlisted listing. */
+  /** Whether each buyer needs the owner's approval. It applies only if `admits` is `link`. */
   readonly needsApproval: boolean;
   readonly checkOnDelivery: boolean;
   readonly preview: PreviewLevel | null;
-  /** Null for a running listing, whose data cannot change. */
+  /** Whether buyers also get the original file. Null when editing an existing listing, whose data cannot change. */
   readonly original: boolean | null;
-  /** The conditions with which the form began. `leftOut` and `bounds` change them, by the place of a column. */
+  /** The conditions with which the form began. `leftOut` and `bounds` hold the owner's changes, by column index. */
   readonly conditions: RequirementWordsView;
   readonly leftOut: readonly number[];
   readonly bounds: Readonly<Record<number, TypedBounds>>;
 }
 
-/** A new listing begins with a chart. A running one keeps what it has. */
+/** Returns the form's initial state: the values of the existing listing, or the defaults for a new one, with a chart as its preview. */
 export function saleDraftOf(name: string, { conditions }: Suggestion, listed: OwnListingView | null, language: string): SaleDraft {
   return {
     title: listed?.title ?? name.slice(0, TITLE_LENGTH_MAX),
@@ -47,7 +47,7 @@ export function saleDraftOf(name: string, { conditions }: Suggestion, listed: Ow
   };
 }
 
-/** Returns null while a bound is unclear. */
+/** Returns the conditions with the owner's changes applied, or null while a typed bound is invalid. */
 export function conditionsIn({ conditions, leftOut, bounds }: SaleDraft, language: string): RequirementWordsView | null {
   const slots = conditions.slots
     .map((slot, place) => withBounds(slot, bounds[place] ?? {}, decimalMarkOf(language)))

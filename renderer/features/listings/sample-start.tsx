@@ -1,4 +1,4 @@
-/** Says that the sample network is still making its listing and its feed. */
+/** A progress bar that appears while the network of "Try with sample data" is still creating its example listing and feed. */
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ProgressBar } from '../../ui/index.ts';

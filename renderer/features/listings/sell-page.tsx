@@ -72,7 +72,7 @@ function SaleForm(sale: Sale) {
   const delegate = useProfile()?.delegate;
   const seller = sale.listed?.owner ?? (selling.isWanted ? delegate : null) ?? sale.dataset.owner;
   const change = (changed: Partial<SaleDraft>) => {
-    // The error covers a part of the form, so it goes once the owner corrects something.
+    // The error covers part of the form, so hide it as soon as the owner edits a field.
     if (adding.error !== null) adding.reset();
     setDraft((before) => ({ ...before, ...changed }));
   };
@@ -204,7 +204,7 @@ function Publish({
   const planned = usePlannedPreview(dataset, draft);
   const sale = saleOf(draft, useLanguage());
   const { datasetId } = dataset;
-  // The owner publishes only a preview that is on the screen.
+  // Publishing waits until the preview has loaded, so the owner has seen what becomes public.
   const missing = typeof sale === 'string' ? sale : planned !== null && planned.data === undefined ? 'preview' : null;
   const isQueuing = adding.channel === 'queue.listing';
   const replaces = listed && { listingId: listed.priced.listingId, version: listed.priced.version };

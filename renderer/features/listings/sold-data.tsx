@@ -1,4 +1,7 @@
-/** Says what the buyers of a priced dataset get. The original file goes along only if the owner ticks it. */
+/**
+ * The part of the sale form that tells the owner what buyers will receive.
+ * They get the dataset's table, and the original file only if the owner ticks its checkbox.
+ */
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

@@ -1,4 +1,4 @@
-/** The two fields of a stretch of time. */
+/** The "from" and "to" fields with which the user enters a time range, and their validation. */
 import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';
@@ -10,7 +10,7 @@ export interface Stretch {
   readonly to: string;
 }
 
-/** Returns null if a time is unclear, or if the end is not after the start. */
+/** Parses the two fields. Returns null if a time is invalid, or if the end is not after the start. */
 export function rangeOf({ from, to }: Stretch, zone = computerZone()) {
   const start = readBeginning(from, zone);
   const toMs = endOf(to, zone);

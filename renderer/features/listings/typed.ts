@@ -28,11 +28,12 @@ export function readBeginning(typed: string, zone = computerZone()) {
   return readTime(typed, 'start', zone);
 }
 
-/** A day ends at its last midnight. */
+/** Parses the end of a time range. A day without a time means the end of that day. */
 export function readEnd(typed: string, zone = computerZone()) {
   return readTime(typed, 'end', zone);
 }
 
+/** Returns the exclusive end of a range in milliseconds, or null if the text is invalid. For a day, that is the following midnight. */
 export function endOf(typed: string, zone = computerZone()): number | null {
   const read = readEnd(typed, zone);
   return read.ok ? read.value.atMs + (read.value.isDay ? 1 : 0) : null;

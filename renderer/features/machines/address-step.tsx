@@ -1,4 +1,7 @@
-/** The first step: the machine's address, how to log in, and the test. The secret window asks for the password. */
+/**
+ * The first step of "Connect a machine". The user enters the address of an OPC UA server or MQTT broker, chooses how to log in, and tests
+ * the connection. The form has no password field, because the main process asks for passwords in a separate window.
+ */
 import { useEffect, useRef, useState } from 'react';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -39,7 +42,7 @@ function formOf(source: SourceView | undefined): Form {
   };
 }
 
-/** Returns null while the login is incomplete. */
+/** Returns the form's access settings for `source.connect`, or null while the login is incomplete. */
 function accessOf({ address, login, user, certificate, key, authority, unencrypted, clientId, alpn }: Form) {
   const broker = !isOpcua(address) && { clientId: clientId.trim(), alpn: alpn.trim() };
   const shared = { unencrypted, ...broker, ...(authority && { authority: authority.token }) };
@@ -48,10 +51,12 @@ function accessOf({ address, login, user, certificate, key, authority, unencrypt
   return certificate && key ? { ...shared, identity: { certificate: certificate.token, key: key.token } } : null;
 }
 
-/** A connection hands its password on only while these stay the same. */
+/** Identifies a login. A new test reuses the previous connection's password only if the address, the method and the user are unchanged. */
 const whoOf = ({ address, login, user }: Form) => JSON.stringify([address.trim(), login, user.trim()]);
 
-/** Names the source whose login the form keeps, and its new address if it has one. */
+/**
+ * If the form keeps an existing source's login, returns that source's name, with the new address if it has changed. Otherwise returns null.
+ */
 function storedLogin(source: SourceView | undefined, form: Form) {
   if (source === undefined || whoOf(formOf(source)) !== whoOf({ ...form, address: source.address })) return null;
   const url = form.address.trim();
@@ -79,7 +84,8 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
     const earlier = isAgain && connection !== null ? { connectionId: connection.connectionId } : stored;
     const lacksPassword = earlier === null || 'url' in earlier || (isAgain && connection?.failure?.step === 'password');
     const askPassword = form.login === 'password' && lacksPassword;
-    // The next step begins with the stored time field, so the connection must not keep one from an earlier visit.
+    // Reset the connection to the source's stored time field.
+    // The next step starts from that value, so a choice from an earlier visit must not remain.
     const timeField = source?.machine?.timeField ?? null;
     connect(
       {
@@ -96,7 +102,8 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
         },
         onError(error) {
           setTested(undefined);
-          // A connection ends while the user waits for the administrator.
+          // The earlier connection may have expired, for example while the user waited for the machine's administrator.
+          // Retry with a new one.
           if (isAgain && errorViewOf(error).code === 'CONNECTION_ENDED') test(confirmed, false);
         },
       },

@@ -1,4 +1,7 @@
-/** The page "Connect a machine". For a source that exists, it changes the address, the login, the confirmed certificate and the ticks. */
+/**
+ * The page "Connect a machine", which creates a source in two steps. The user first enters and tests the machine's address and login, and
+ * then selects the values to collect. The same page edits these settings, and the trusted certificate, for an existing source.
+ */
 import { useState } from 'react';
 import type { MachineItemView } from '../../../core/operations/machines.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
@@ -24,7 +27,7 @@ export function ConnectMachine({ source, onStored }: PageProps) {
   const connecting = useConnection();
   const { connection } = connecting;
   const [isPicking, setPicking] = useState(false);
-  // Ticks outlive a new test, but belong to one address.
+  // The selected values survive a new connection test. For a new source, they apply only to the address at which they were selected.
   const [ticked, setTicked] = useState<{ readonly address: string | undefined; readonly picks: Picks }>(() => ({
     address: source?.address,
     picks: new Map(source?.machine?.picks.map((id) => [id, storedPick(id)])),

@@ -1,4 +1,7 @@
-/** The dialog that names the fields of a topic, or the time of a variable, and shows the result on live messages. */
+/**
+ * The dialog that edits a rule for how a source reads a machine's messages. For an MQTT topic, the rule says which fields hold the time,
+ * the sensor and the quality. For an OPC UA variable, it says which timestamp to use. The dialog previews the result on live messages.
+ */
 import { useEffect, useState } from 'react';
 import { ruleToEdit, withRule } from '../../../core/dataset/readings/rule-list.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
@@ -36,7 +39,7 @@ export function RuleDialog({ source: { name, kind, machine }, id, onClose }: Rul
   const request = { connectionId: connection?.connectionId ?? '', id, rules };
   const preview = useCall('source.preview', request, { enabled: connection?.failure === null, keepPrevious: true, everyMs: REFRESH_MS });
   const { match = id, fields = [], messages = [] } = preview.data ?? {};
-  // Only a message tells which topic a series comes from.
+  // Choose the rule to edit once the first message has arrived, because only a message shows which topic a series comes from.
   if (first === undefined && messages.length > 0) setFirst(ruleToEdit(stored, match));
   const rule = edited ?? first;
   const failure = error ?? connection?.failure?.error ?? preview.error;
@@ -61,7 +64,10 @@ export function RuleDialog({ source: { name, kind, machine }, id, onClose }: Rul
   );
 }
 
-/** A listener cannot fetch messages, so the example of its question stands for them. */
+/**
+ * The dialog for a source that listens for InfluxDB writes.
+ * Such a source cannot fetch messages for a preview, so the dialog shows the example from the reported problem.
+ */
 export function ListenerRuleDialog({ source: { name, kind, rules, problems }, id, onClose }: RuleProps) {
   const t = useTexts('repairs');
   const [edited, setEdited] = useState<RuleView>();

@@ -1,4 +1,7 @@
-/** The form of a rule: which fields hold the time, the sensor and the quality. */
+/**
+ * The form for a rule that tells a source how to read a machine's messages: which of their fields hold the time, the sensor's name and the
+ * quality code. Which parts of the form appear depends on the protocol (MQTT, OPC UA or InfluxDB).
+ */
 import { useState } from 'react';
 import { listChoices } from '../../../core/base/list-choices.ts';
 import type { RuleView } from '../../../core/operations/machines.ts';
@@ -6,7 +9,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Select, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 
-/** No field has an empty name. */
+/** The option that detects the field automatically. It cannot collide with a field, because no field has an empty name. */
 export const FOUND = '';
 const NONE = 'none';
 const SENSOR_FIELDS_OFFERED = 3;
@@ -17,7 +20,7 @@ interface ChoiceProps {
   readonly onChange: (value: string) => void;
 }
 
-/** `words` labels the choices that are no field. */
+/** A dropdown of a message's fields. `words` has the labels of the additional options that are not fields, such as "none". */
 function FieldSelect({
   label,
   words,

@@ -1,4 +1,7 @@
-/** Shows how far a connection came, and what to do about the step that failed. */
+/**
+ * Shows the result of a failed connection test to a machine: which steps succeeded, and what to do about the step that failed.
+ * If the server's certificate is unknown, the user can inspect it and choose to trust it.
+ */
 import { type CertificateView, type ConnectionView, connectionSteps } from '../../../core/operations/machines.ts';
 import { useAction } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -19,7 +22,7 @@ import {
 } from '../../ui/index.ts';
 import styles from './machines.module.css';
 
-/** The result can lie below the edge of a small window. */
+/** Scrolls the result into view, because it may be below the edge of a small window. */
 const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
 interface ResultProps {
@@ -71,7 +74,7 @@ export function TestResult({ connection: { address, toConfirm, own }, failure: {
   );
 }
 
-/** Writes a fingerprint in pairs, as servers and OpenSSL show it, in groups of eight that do not break. */
+/** Shows a fingerprint as colon-separated bytes, as servers and OpenSSL do. A line can break only between groups of eight bytes. */
 function Fingerprint({ fingerprint }: { readonly fingerprint: string }) {
   const groups = fingerprint.toUpperCase().match(/.{16}/g) ?? [];
   return <span className={styles.fingerprint}>{groups.map((group) => group.replaceAll(/..(?!$)/g, '$&:')).join(' ')}</span>;

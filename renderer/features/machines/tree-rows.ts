@@ -1,4 +1,7 @@
-/** Turns the loaded pages of a machine's tree into the flat list of rows that the window shows. */
+/**
+ * When users connect a machine, they browse a tree of its variables (OPC UA) or topics (MQTT), whose folders load page by page.
+ * This module flattens the loaded pages into the list of rows that the window shows.
+ */
 import type { MachineItemView } from '../../../core/operations/machines.ts';
 import type { Page } from '../../../core/operations/page.ts';
 
@@ -23,10 +26,13 @@ export interface Branch {
   readonly pages: number;
 }
 
-/** `loaded` has the children of each open folder, by the key of its row. */
+/**
+ * Returns the rows below `parent`, including those in open subfolders.
+ * `loaded` has the children of each open folder, by the key of its row.
+ */
 export function rowsOf(loaded: ReadonlyMap<string, Page<MachineItemView>>, parent = TOP, level = 1): TreeRow[] {
   const { items = [], total = 0 } = loaded.get(parent) ?? {};
-  // A broker's list grows between two pages, so an item can be on both.
+  // Drop duplicates. An MQTT broker's list can grow between two page loads, so an item can appear on both pages.
   const distinct = [...new Map(items.map((item) => [item.id, item])).values()];
   const shared = { parent, level, among: total };
   const rows = distinct.flatMap((item, index): TreeRow[] => {

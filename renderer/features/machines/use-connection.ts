@@ -1,4 +1,7 @@
-/** Keeps one connection to a machine for as long as the screen is open. */
+/**
+ * A hook that holds a temporary connection to a machine, for testing the login and browsing its values.
+ * The connection is closed when a new one replaces it, or when the user leaves the screen.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { ConnectionView } from '../../../core/operations/machines.ts';

@@ -1,4 +1,7 @@
-/** Loads the open folders of a machine's tree, page by page. */
+/**
+ * A hook for browsing a connected machine's tree of variables (OPC UA) or topics (MQTT).
+ * It tracks which folders are open, and loads their children page by page.
+ */
 import { useQueries } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ConnectionView, MachineItemView } from '../../../core/operations/machines.ts';
@@ -7,7 +10,7 @@ import { call } from '../../api/client.ts';
 import { type Branch, rowsOf, TOP, type TreeRow, withoutBranch } from './tree-rows.ts';
 
 const PAGE_SIZE = 200;
-/** A broker's topics appear only as their messages arrive. */
+/** An MQTT broker's topics are polled, because each topic appears only when a message for it arrives. */
 const TOPICS_REFRESH_MS = 2000;
 const onlyTop: ReadonlyMap<string, Branch> = new Map([[TOP, { id: TOP, pages: 1 }]]);
 

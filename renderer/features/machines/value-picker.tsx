@@ -1,4 +1,7 @@
-/** Lets the user browse and search a machine's values, and tick them. */
+/**
+ * Lets an owner who connects a machine choose which of its values Vouchsafe records.
+ * The user browses or searches the machine's values in a tree, and ticks them. The ticked values are called picks.
+ */
 import { useEffect, useState } from 'react';
 import type { ConnectionView, MachineItemView } from '../../../core/operations/machines.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -8,9 +11,13 @@ import { rowsOf, TOP } from './tree-rows.ts';
 import { useTree } from './use-tree.ts';
 import { ValueTree } from './value-tree.tsx';
 
+/** The ticked values, by their ids. */
 export type Picks = ReadonlyMap<string, MachineItemView>;
 
-/** A source stores only the ids of its ticks. */
+/**
+ * Builds a placeholder item for a value that the user ticked earlier.
+ * A saved source (a machine's connection) stores only the ids of its values, so the other fields get defaults.
+ */
 export function storedPick(id: string): MachineItemView {
   const series = { name: id, kind: 'text', unit: null } as const;
   return { id, name: id, series, hasChildren: false, timeFields: [], value: null, atMs: null, note: null, recent: [] };
@@ -20,7 +27,7 @@ interface PickerProps {
   readonly connection: ConnectionView;
   readonly picks: Picks;
   readonly onChange: (picks: Picks) => void;
-  /** Gets the fields that could be the time of the listed messages. */
+  /** Called with the fields of the listed messages that could hold a message's timestamp. */
   readonly onTimeFields: (fields: readonly string[]) => void;
 }
 
@@ -29,7 +36,8 @@ export function ValuePicker({ connection, picks, onChange, onTimeFields }: Picke
   const language = useLanguage();
   const inWords = useLocalizedText();
   const [typed, setTyped] = useState('');
-  // The list of ticks stays as it was when the user opened it, so a tick that is removed by mistake can be set again.
+  // The items of the view that shows only ticked values, or null if that view is off.
+  // The list is copied when the view opens, so a value that the user unticks by mistake stays visible and can be ticked again.
   const [listed, setListed] = useState<readonly MachineItemView[] | null>(null);
   const search = useSettled(typed.trim());
   const tree = useTree(connection, listed === null ? search : '');

@@ -1,4 +1,8 @@
-/** A virtualized tree with live values. Arrow keys move, open and close, and Space ticks. Only the rows in sight are watched. */
+/**
+ * Shows the values of a connected machine as a tree, in which the user ticks the values to record. Each row shows its live reading.
+ * A machine can have very many values, so only the visible rows are rendered and polled.
+ * The arrow keys move through the tree and open or close folders, and Space ticks a value.
+ */
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { Check, ChevronDown, ChevronRight } from 'lucide-react';
 import { type CSSProperties, type KeyboardEvent, useId, useRef, useState } from 'react';
@@ -31,7 +35,8 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
   const t = useTexts('machines');
   const scroller = useRef<HTMLDivElement>(null);
   const prefix = useId();
-  // The key keeps the place while a broker's rows arrive. The index takes over when the row is gone.
+  // The row that has the keyboard cursor. It is found by its key, because rows shift while new topics arrive from an MQTT broker.
+  // The index is the fallback if that row disappears.
   const [active, setActive] = useState({ key: '', index: 0 });
   const found = rows.findIndex(({ key }) => key === active.key);
   const current = found < 0 ? Math.min(active.index, rows.length - 1) : found;
@@ -46,7 +51,7 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
   const shown = virtual.getVirtualItems();
   const inSight = new Set(shown.flatMap(({ index }) => (rows[index]?.item?.series ? [rows[index].item.id] : [])));
   const ids = useSettled([...inSight].slice(0, WATCHED_MAX));
-  // Without ids, the call still keeps the connection from ending.
+  // Poll even if `ids` is empty, because this call also keeps the connection to the machine open.
   const live = useCall('source.watch', { connectionId, ids }, { everyMs: VALUES_REFRESH_MS, keepPrevious: true });
   const go = (wanted: number) => {
     const index = Math.max(0, Math.min(rows.length - 1, wanted));
@@ -117,7 +122,7 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
 interface CellsProps {
   readonly row: TreeRow;
   readonly live: LiveValueView | undefined;
-  /** The connection is lost, so the last values must not look current. */
+  /** True if the connection is lost. The last values are then hidden, because they would look current. */
   readonly isStale: boolean;
 }
 
@@ -148,7 +153,7 @@ function Cells({ row: { item, isOpen, among, place }, live, isStale }: CellsProp
   );
 }
 
-/** The row also shows the value as text, so screen readers skip the chart. */
+/** Draws a small line chart of a value's recent readings. Screen readers skip it, because the row also shows the value as text. */
 function Trend({ values }: { readonly values: readonly number[] }) {
   const least = Math.min(...values);
   const greatest = Math.max(...values);

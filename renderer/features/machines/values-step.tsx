@@ -1,4 +1,7 @@
-/** The second step: the user ticks values, and the source is stored. */
+/**
+ * The second step of connecting a machine, shown once the connection works. The user ticks the values to record, and saves the result as a
+ * source: a named connection whose readings Vouchsafe collects. The same step edits an existing source.
+ */
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Lock, LockOpen } from 'lucide-react';
@@ -39,7 +42,8 @@ export function ValuesStep({ source, connection, connecting, picks, onPicks, onB
   const [pastMs, setPastMs] = useState(0);
   const [listedFields, setListedFields] = useState<readonly string[]>([]);
   const timeFields = [...[...picks.values()].flatMap((item) => item.timeFields), ...listedFields];
-  // A message whose time is unclear shows no values, so the tree must read the messages with the chosen field.
+  // Reconnects when the user chooses which field of a message holds its timestamp.
+  // A message whose timestamp is ambiguous shows no values in the tree, so the messages must be read again with the chosen field.
   const chooseTime = (field: string) => {
     if (field === timeField || connecting.isRunning) return;
     setTimeField(field);

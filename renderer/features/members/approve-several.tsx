@@ -1,4 +1,7 @@
-/** Approves several applications in one step, all with the same starting coins. */
+/**
+ * A button and dialog with which a network's operator approves several membership applications at once.
+ * Every approved member gets the same amount of starting coins.
+ */
 import { useState } from 'react';
 import type { IssuedAdmissionView } from '../../../core/operations/admissions.ts';
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
@@ -31,7 +34,8 @@ function Choice({ networkId, pending, invitations, onDone }: SeveralProps & { re
   const deciding = useTask('ownNetwork.decide');
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const pendingIds = pending.map(({ applicationId }) => applicationId);
-  // After a failure, those that were approved have left the list.
+  // Ignore ticked applications that are not pending any more.
+  // If an attempt fails halfway, a retry then skips those that were already approved.
   const chosen = ticked.filter((id) => pendingIds.includes(id));
   const refusedIds = invitations.flatMap(({ refused }) => refused.map(({ applicationId }) => applicationId));
   const approve = async (startingCoins: string) => {

@@ -1,4 +1,7 @@
-/** Asks how many coins to send from the treasury. The amount may be zero only when the operator approves an application. */
+/**
+ * The form in which a network's operator enters how many coins to send to members from the treasury, the network's own supply of coins.
+ * It is used for the starting coins of an approved applicant, which may be zero, and for later transfers, which may not.
+ */
 import { type SubmitEvent, useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Row, Stack, Text, TextField } from '../../ui/index.ts';

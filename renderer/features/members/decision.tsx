@@ -1,4 +1,7 @@
-/** Asks the operator for the reason of a decision against a member. */
+/**
+ * The dialog in which a network's operator confirms a negative decision and enters its reason: refusing an application, revoking a
+ * membership, or refusing a member's public name.
+ */
 import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, Stack, TextField } from '../../ui/index.ts';

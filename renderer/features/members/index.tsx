@@ -1,4 +1,7 @@
-/** Lists a network's members and applicants under their real names, and the operator's invitations. */
+/**
+ * The "Members" screen for the operator of a network. It lists members and applicants under their real names, starting with those who await
+ * a decision. One of its filters shows the invitations that the operator has issued.
+ */
 
 import { UserCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';

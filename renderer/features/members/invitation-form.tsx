@@ -1,4 +1,7 @@
-/** Asks whom an invitation admits, with how many coins, and for how long. */
+/**
+ * The form with which a network's operator creates an invitation, a file that lets one company join without waiting for approval.
+ * It asks for the company's name, its starting coins, and the number of days for which the invitation is valid.
+ */
 import { FileDown } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import { invitationDefaults } from '../../../core/base/defaults.ts';

@@ -1,4 +1,7 @@
-/** The operator's invitations: who has used each one, and who was refused. */
+/**
+ * Shows a network's operator the invitations that it has issued, as a table and in a detail pane. An invitation carries an admission, which
+ * approves one new member in advance and works only once. These views show who used each invitation, and who tried it but was refused.
+ */
 import { MailPlus } from 'lucide-react';
 import type { IssuedAdmissionView } from '../../../core/operations/admissions.ts';
 import { useAction } from '../../api/client.ts';

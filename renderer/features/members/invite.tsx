@@ -1,4 +1,8 @@
-/** The "Invite" dialog. The operator saves an invitation that admits in advance, or only the network file, and then sends it. */
+/**
+ * The "Invite" dialog for the operator of a network.
+ * The operator saves either an invitation, which approves the newcomer in advance, or only the network file, with which the newcomer must
+ * apply. The dialog then shows a message to send with the file, and a code that both sides compare.
+ */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
@@ -57,6 +61,7 @@ function Steps({ networkId, network }: { readonly networkId: string; readonly ne
   );
 }
 
+/** Warns the operator if invited members may be unable to reach the network at its current address. */
 function AddressNotice({ network: { reach, hasNodes, pkgUrl } }: { readonly network: NetworkFile }) {
   const t = useTexts('members');
   const inWords = useLocalizedText();

@@ -1,4 +1,7 @@
-/** The name that a member wants to show to all others, and the operator's decision about it. */
+/**
+ * Members trade under pseudonyms, but can ask to show their company's name to all other members.
+ * This card shows such a request to the network's operator, who confirms or refuses the name.
+ */
 import { useState } from 'react';
 import { mixesScripts } from '../../../core/base/company-name.ts';
 import type { NamingView } from '../../../core/operations/naming.ts';
@@ -16,7 +19,8 @@ interface NameProps extends Pick<NamingView, 'name' | 'state'> {
 export function RequestedName({ networkId, applicationId, name, state }: NameProps) {
   const t = useTexts('members');
   const deciding = useAction('ownNetwork.decideName');
-  // The member can replace the name while the operator checks it. A dialog therefore decides on the name that it opened with.
+  // The member can change the requested name while the operator checks it.
+  // So the dialog stores the name at the moment it opens, and the decision applies to that name only.
   const [asked, setAsked] = useState<{ readonly name: string; readonly outcome: 'confirm' | 'refuse' } | null>(null);
   const [firstName] = useState(name);
   const close = () => setAsked(null);

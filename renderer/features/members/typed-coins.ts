@@ -1,4 +1,7 @@
-/** Reads an amount that the operator sends from the treasury, and repeats it in words before the coins are sent. */
+/**
+ * Parses the amount of coins that a network's operator types in order to send it to members. The hook also returns a sentence that states
+ * the total, so the operator can spot a typo before sending. Amounts are in wei, and one coin is 10^18 wei.
+ */
 import { readCoins } from '../../../core/dataset/typed/numbers.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins } from '../../ui/index.ts';
@@ -10,9 +13,9 @@ export const weiMax = 10n ** 24n;
 interface TypedCoins {
   /** Null if the text is not an amount. */
   readonly wei: bigint | null;
-  /** Says how many coins will be sent. Null if there are none. */
+  /** A sentence that states the total for all recipients. Null if the amount is zero or invalid. */
   readonly meaning: string | null;
-  /** Offers the likely spellings of a text that was refused. */
+  /** If the text could not be parsed, a hint with the amounts that the user probably meant. */
   readonly advice: string | null;
 }
 

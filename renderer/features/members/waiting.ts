@@ -1,4 +1,7 @@
-/** Finds the members about whom the operator has something to decide. */
+/**
+ * Checks whether a member or applicant is waiting for a decision by the network's operator: about the application itself, a public name, or
+ * a requested role.
+ */
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 
 export const isWaiting = ({ state, publicNameState, requestedRoleState }: ApplicationView) =>

@@ -1,4 +1,7 @@
-/** Shows the events of final blocks as a timeline. They must be sorted newest first. */
+/**
+ * Shows what has happened in a trade as a timeline. The entries are contract events that the blockchain has recorded, such as the
+ * confirmation of an offer. The caller must sort them newest first.
+ */
 import type { ActivityView } from '../../../core/operations/history.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
@@ -15,7 +18,7 @@ const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   DeliveryMissing: 'warning',
 };
 
-/** Block numbers, transaction hashes and `ids` appear under "Details". */
+/** Renders the timeline. Block numbers, transaction hashes and the extra rows in `ids` appear in a collapsed "Details" section. */
 export function ActivityTimeline({
   label,
   entries,

@@ -1,4 +1,4 @@
-/** The screen of the owner's offers. */
+/** The screen on which an owner sees the offers that it has made to buyers. The route says which offer is open in the detail pane. */
 import { useRoute } from 'wouter';
 import { OfferList } from './offer-list.tsx';
 

@@ -1,4 +1,4 @@
-/** The state of an offer, for its owner and its buyer. */
+/** A badge that shows the state of an offer, such as queued, being proved or paid. The owner's and the buyer's screens both use it. */
 
 import { isFree } from '../../../core/base/coins.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';

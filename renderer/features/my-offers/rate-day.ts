@@ -1,8 +1,14 @@
-/** Chooses the rate at which an offer's amounts are shown in the network's currency. */
+/**
+ * The app can show coins together with their value in a real currency, at a rate that changes over time.
+ * This file chooses the date whose rate applies to an offer's price and deposit.
+ */
 import { isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 
-/** Returns the `at` of an `Amount`. An offer that ended unpaid has none, because no statement lists it. */
+/**
+ * Returns the value for the `at` prop of `Amount`: 'now' for a running offer, and the time of the sale for a paid one.
+ * Returns undefined for an offer that ended unpaid, because no account statement lists such an offer.
+ */
 export function rateDayOf({ chainState, sale }: Pick<OfferView, 'chainState' | 'sale'>): 'now' | number | undefined {
   if (!isOver({ chainState })) return 'now';
   return chainState === 'paid' ? sale?.atSeconds : undefined;

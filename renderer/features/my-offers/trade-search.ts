@@ -1,10 +1,10 @@
-/** Prepares a typed search for the lists of trades. */
+/** Converts the text that a user types into the search box of a list of trades into a query for the backend. */
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useTexts } from '../../app/texts.ts';
 
 /**
- * A member without a name is shown as "Buyer 46AF". The member's program knows only the address, and not the window's language.
- * So this hook removes the word for the other party's role.
+ * Returns the search text without the word for the other party's role. The app shows a member without a name as "Buyer 46AF", so users
+ * search for that label. But the backend knows only the member's address, and not the translated word "Buyer", so it would find nothing.
  */
 export function useTradeSearch(typed: string, other: RoleName): string {
   const role = useTexts('ui')(`person.${other}`, { code: '' }).trim().toLocaleLowerCase();

@@ -1,4 +1,7 @@
-/** The dialog that confirms a purchase. It shows what is proved, what is rounded, and the full terms of use. */
+/**
+ * The dialog in which a buyer confirms the purchase of an offer. It shows the price, what has been proved about the data, whether readings
+ * were rounded, and the owner's full terms of use, which the buyer must accept.
+ */
 
 import { useState } from 'react';
 import type { OfferView } from '../../../core/operations/offers.ts';

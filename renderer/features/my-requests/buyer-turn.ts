@@ -136,6 +136,7 @@ function mine(turn: TurnKey, next: BuyerAction, others: readonly BuyerAction[]):
   return { turn, mine: true, next, others };
 }
 
+/** For each action, the values of `workState` which show that the action has completed. */
 const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confirm', readonly (string | null)[]>> = {
   buy: ['bought', 'opened', 'received', 'ended'],
   fetch: ['keyed', 'accepted', 'opened', 'received', 'ended'],

@@ -1,4 +1,7 @@
-/** The buyer's choice of when the readings are checked: by proofs before payment, or on delivery. */
+/**
+ * The part of the request form in which a buyer chooses when the readings are checked: by the owner's proofs before payment, or on
+ * delivery. Proving takes time, so the section shows an estimate, and suggests the check on delivery for large requests.
+ */
 import type { RequirementWordsView, TermsView } from '../../../core/operations/requests.ts';
 import { LARGE_ROWS, provingAsked } from '../../../core/proofs/conditions/proving-time.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -7,7 +10,7 @@ import { formatCount, Notice, RadioCards, Section, Stack } from '../../ui/index.
 
 type Check = Pick<TermsView, 'checkOnDelivery'>;
 
-/** Returns the part of the keys under `check.` that names the choice. */
+/** Returns the name of the choice, as used in the keys of the UI texts `check.<name>`. */
 export function checkName({ checkOnDelivery }: Check): 'delivery' | 'proofs' {
   return checkOnDelivery ? 'delivery' : 'proofs';
 }

@@ -1,4 +1,4 @@
-/** The menu that closes an open request after the user confirms. */
+/** The menu with which a buyer closes one of its open requests for data. A dialog asks for confirmation first. */
 import { CircleOff } from 'lucide-react';
 import { useState } from 'react';
 import type { RequirementView } from '../../../core/operations/requests.ts';

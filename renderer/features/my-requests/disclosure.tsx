@@ -3,7 +3,7 @@ import { ChevronRight } from 'lucide-react';
 import { type ReactNode, useRef, useState } from 'react';
 import styles from './disclosure.module.css';
 
-/** `isOpen` opens and closes the section, but does not close it while the user works in it. */
+/** A change of `isOpen` opens or closes the section. As an exception, the section stays open while the keyboard focus is inside it. */
 export function Disclosure({
   title,
   children,

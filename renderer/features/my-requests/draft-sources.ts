@@ -1,4 +1,7 @@
-/** Prefills the form for a new request. The values come from a published request, a catalogue entry or an example file. */
+/**
+ * Prefills the form in which a buyer writes a new request for data. Each `startFrom...` function builds a draft, the contents of the form's
+ * fields, from one source: a published request, a dataset in the catalogue, an example file, or the app's sample data.
+ */
 import { formatCoins } from '../../../core/base/coins.ts';
 import { roleByName } from '../../../core/dataset/column-role.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
@@ -16,6 +19,7 @@ const DAY_SECONDS = 86_400;
 /** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
 
+/** The initial contents of the form, and where they came from. */
 export interface Start {
   readonly draft: RequestDraft;
   readonly source: 'request' | 'catalogue' | 'file' | 'sample';
@@ -34,6 +38,7 @@ export function listedFilter(key: string): Pick<ListedView, 'owner' | 'datasetId
   return owner === undefined || datasetId === undefined ? null : { owner, datasetId };
 }
 
+/** Builds a draft that copies the conditions and the price of a published request. */
 export function startFromRequest(
   words: RequirementWordsView,
   { price, deadline = 0, exclusiveUntil = 0, checkOnDelivery = false }: Pick<TermsView, 'price'> & Partial<TermsView>,
@@ -105,7 +110,7 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
   return { draft, source: 'file', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX };
 }
 
-/** The request of the first trade, which the sample dataset meets. */
+/** Builds the draft for a new user's first practice trade. The app's sample dataset meets its conditions. */
 export function startFromSample(title: string): Start {
   const draft = { ...withNumbers([{ name: sampleData.column, low: '0', high: '110' }]), title, price: String(sampleData.coins) };
   return { draft, source: 'sample', isWhole: true };
@@ -138,7 +143,8 @@ function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
     key,
     type: 'number',
     name,
-    // A copy is how a buyer corrects a misread unit, so such a unit is read again.
+    // A buyer corrects a request whose unit was misinterpreted by copying the request.
+    // So such a unit goes into the form as ordinary text, which is then interpreted again.
     unit: misreadUnit(slot) === null ? sureSpelling(slot.unit, name) : unitForPeople(slot.unit),
     low: typed('least', 'atLeast'),
     high: typed('greatest', 'atMost'),

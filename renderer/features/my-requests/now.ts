@@ -1,4 +1,4 @@
-/** The time of this computer, for screens that depend on a deadline. */
+/** A React hook that provides this computer's current time, for screens that must update when a deadline passes. */
 import { useNow } from '../../ui/index.ts';
 
 /**

@@ -33,9 +33,13 @@ import styles from './offer-card.module.css';
 import { OfferFacts } from './offer-facts.tsx';
 import { LocalizedLines } from './offer-notes.tsx';
 
+/** One of the offers for a request, which the buyer sees side by side. */
 export type ComparedOffer = ResponseOf<'requirement.offers'>[number];
 
-/** Returns the hash of an offer's description if the offer has a preview and is still running. */
+/**
+ * Returns the hash of the offer's description, which is needed to show the preview of its data.
+ * Returns undefined if the offer has no preview, or is neither open nor sold.
+ */
 export function previewedAs({ stated, chainState }: ComparedOffer): string | undefined {
   return stated?.preview !== undefined && (chainState === 'open' || chainState === 'sold') ? stated.described : undefined;
 }

@@ -1,4 +1,7 @@
-/** Shows what an offer's proof is about, and where the data may differ from what was measured or requested. */
+/**
+ * Small components that help a buyer judge an offer. They list the columns that the owner's proof covers, and warn where the data may
+ * differ from what was measured or requested, for example because of rounding or outliers.
+ */
 import { decimalText } from '../../../core/dataset/table/facts.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { boundInUnit } from '../../../core/proofs/conditions/in-unit.ts';
@@ -12,9 +15,9 @@ import { isProved } from './buyer-turn.ts';
 import { useConditionsText } from './request-words.ts';
 
 /**
- * Lists the columns that the owner's proof is about, each with the precision of its values and with the bounds in its own unit.
- * The buyer needs to know the precision, because a coarsely rounded value can meet a condition that the exact value narrowly misses.
- * `isBrief` leaves out the rounding, for an offer in which it is fine.
+ * Lists the columns that the owner's proof covers, each with the precision of its values and with the requested bounds in the column's own
+ * unit. The buyer needs to know the precision, because a coarsely rounded value can meet a condition that the exact value narrowly misses.
+ * `isBrief` omits the note on rounding, and is meant for offers whose rounding is not coarse.
  */
 export function ProvedColumns({ offer, isBrief = false }: { readonly offer: OfferView; readonly isBrief?: boolean }) {
   const t = useTexts('my-requests');
@@ -39,7 +42,9 @@ export function ProvedColumns({ offer, isBrief = false }: { readonly offer: Offe
   });
 }
 
-/** Returns the conditions whose bounds are other numbers in `unit`, with those numbers. */
+/**
+ * Converts the conditions (claims) of a requested column to `unit`. Returns only the conditions whose bound changes through the conversion.
+ */
 function claimsInUnit(slot: Slot, unit: string): Slot['claims'] {
   return slot.claims.flatMap((claim) => {
     const bound = boundInUnit(slot, claim, unit);

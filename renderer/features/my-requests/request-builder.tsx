@@ -1,4 +1,7 @@
-/** The form for writing and publishing a request. It previews the conditions and shows the cost. */
+/**
+ * The page on which a buyer writes and publishes a request for data.
+ * While the buyer types, it previews the conditions, checks that they can be met, and shows the cost. Publishing needs a confirmation.
+ */
 import { type ReactNode, useState } from 'react';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -39,7 +42,7 @@ import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';
 
-/** The page under /requirements/new. */
+/** The page under /requirements/new. `first` prefills the form, or is null for an empty form. */
 export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
@@ -139,7 +142,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   );
 }
 
-/** Asks the vault process whether the conditions can be met at all. The hook waits for a pause in the user's typing before it asks. */
+/** Asks the backend whether any data could meet the conditions. The hook waits for a pause in the user's typing before it asks. */
 function useVerdict(words: RequirementWordsView | null): {
   problem: LocalizedText | null;
   error: Error | null;

@@ -1,5 +1,6 @@
 /**
- * Defines a draft: the values that the user has typed into the request form. Validates a draft and converts it to a request.
+ * Validates the form in which a buyer writes a request for data, and converts the typed values (the draft) to a request.
+ * In a request, each requested column is a slot, and each condition on a column is a claim.
  * This file does not check whether the conditions can be met at all. The call `requirement.check` does that.
  */
 
@@ -152,9 +153,13 @@ export function withColumn(draft: RequestDraft, column: ColumnDraft): RequestDra
   return { ...draft, columns };
 }
 
+/** Records a validation error for the field at `path`. Does nothing if `problem` is undefined, or if the field already has an error. */
 type Note = (path: string, problem: DraftProblem | undefined, suggested?: readonly string[]) => void;
 
-/** Returns the value that was read. Otherwise notes the problem and returns null. `invalid` is the field's own error for bad input. */
+/**
+ * Returns the parsed value of a field. If parsing failed, reports the problem and returns null.
+ * `invalid` is the error to report if no more specific one applies.
+ */
 function noted<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, note: Note): Value | null {
   if (read.ok) return read.value;
   const { problem, suggestions } = read;

@@ -1,4 +1,7 @@
-/** The fields of a request: columns, rows and time, keywords, price, deadline. */
+/**
+ * The groups of fields in the form with which a buyer requests data: the columns with their conditions, the rows and the time range,
+ * keywords, price and deadline. Each group edits the draft, which holds the values as they were typed.
+ */
 import { Plus, Trash2 } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
@@ -241,7 +244,10 @@ export function Price({ draft, problemAt, onChange }: PartProps) {
   );
 }
 
-/** The section opens if one of its fields needs attention, or binds the buyer in an unusual way. */
+/**
+ * A collapsible section with the rarely needed options.
+ * It opens by itself if one of its fields is invalid, if an unusual option is on, or if the request asks for proofs of very many rows.
+ */
 export function MoreOptions({ sketch, draft, problemAt, onChange }: PartProps & { readonly sketch: DraftReading['sketch'] }) {
   const t = useTexts('my-requests');
   const hasProblem = ['keywords', 'days', 'exclusiveDays'].some((field) => problemAt(field) !== null);

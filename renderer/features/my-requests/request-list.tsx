@@ -31,7 +31,8 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
   const titleOf = useRequestTitle();
   const leadOf = ({ words: asked, state, marketClosed, terms }: RequirementView) => {
     if (marketClosed && state !== 'closed') return t('marketClosed');
-    // An open request shows its conditions itself, and leaves no room for the column of prices.
+    // While a request is selected, the detail pane shows its conditions, and the list is too narrow for the price column.
+    // So the subtitle shows the price instead.
     return selected === null ? words(asked) : <Price wei={terms.price} at="now" />;
   };
   const create = (

@@ -1,4 +1,4 @@
-/** Formats the title and the conditions of a request from its description (`words`). */
+/** React hooks that format the title and the conditions of a buyer's request as text in the user's language. */
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useRequestText } from '../open-requests/request-words.tsx';

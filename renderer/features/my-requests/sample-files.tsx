@@ -47,6 +47,7 @@ export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
   );
 }
 
+/** Checks one sample file against the conditions, and shows the result. */
 function Trial({ file, words }: { readonly file: string; readonly words: RequirementWordsView }) {
   const t = useTexts('my-requests');
   const { data, error } = useCall('file.try', { file, words });
@@ -61,6 +62,7 @@ function Trial({ file, words }: { readonly file: string; readonly words: Require
   );
 }
 
+/** Explains why a sample file does not meet the conditions. */
 function Reasons({ words, trial }: { readonly words: RequirementWordsView; readonly trial: DryRunView }) {
   const t = useTexts('my-requests');
   const language = useLanguage();

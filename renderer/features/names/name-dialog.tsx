@@ -1,4 +1,9 @@
-/** Says what a confirmed name reveals, and asks for it. The first pseudonym funds the profile's delegate, so the two share their name. */
+/**
+ * The dialog in which a member asks the network's operators to confirm a company name for one of its pseudonyms.
+ * It warns what other members can learn from such a name.
+ * A profile can have a delegate, an extra pseudonym that works unattended.
+ * The first pseudonym funds the delegate, so a name for the first pseudonym is also requested for the delegate.
+ */
 import { useState } from 'react';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import { call } from '../../api/client.ts';

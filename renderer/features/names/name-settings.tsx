@@ -1,4 +1,8 @@
-/** The profile's confirmed names in the settings, and those that it has asked for. */
+/**
+ * The settings section for a member's public names. Members trade under pseudonyms, but can ask the network's operators to confirm a
+ * company name for a pseudonym. The section lists confirmed, pending and refused names. It includes the names of delegates, which are extra
+ * pseudonyms that work unattended for the member.
+ */
 import { useState } from 'react';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import type { NamingView } from '../../../core/operations/naming.ts';

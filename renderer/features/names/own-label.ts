@@ -1,7 +1,10 @@
-/** Labels the user's own pseudonyms in a list of choices. */
+/** Labels the user's own pseudonyms in a dropdown, so that the user can see which of them carry a public company name. */
 import { useCall } from '../../api/client.ts';
 
-/** Adds the name to a pseudonym's label. A pending name counts too, because it will cover today's trades. */
+/**
+ * Returns a function that appends a pseudonym's public name to its label.
+ * A name that is still pending is shown too, because once it is confirmed it also identifies the trades that are made now.
+ */
 export function useOwnLabel(): (address: string, label: string) => string {
   const names = useCall('naming.list', {}).data;
   return (address, label) => {

@@ -1,4 +1,8 @@
-/** Shows the other party where the user decides about a trade, and says who has confirmed its name. */
+/**
+ * Shows who the other party of a trade is, on the screens where the user decides to buy or to offer.
+ * Members trade under pseudonyms, but the network's authorities can confirm a company name for a pseudonym.
+ * These components show that name, and how many authorities have confirmed it.
+ */
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ConfirmedNameView } from '../../../core/operations/confirmed-names.ts';
@@ -7,7 +11,10 @@ import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { type Person, PersonName, Text, usePerson } from '../../ui/index.ts';
 
-/** The stored names can be ten minutes old, so this hook asks the storage nodes. Until they answer, the stored names apply. */
+/**
+ * Returns the member at `address`, and refreshes the confirmed names from the storage nodes, because the cached names can be ten minutes
+ * old. The cached names are used until the refresh completes.
+ */
 function useParty(address: string, side: RoleName): Person {
   const queries = useQueryClient();
   useQuery({
@@ -42,7 +49,10 @@ export function Party({ address, side }: { readonly address: string; readonly si
   );
 }
 
-/** Names the owner in a dialog. The purchase passes `ownerName`, so it fails if the owner loses the name that the buyer has read. */
+/**
+ * Returns the text that names the owner in a purchase dialog, and remembers the confirmed name that was shown first.
+ * The caller passes `ownerName` to the purchase, which fails if the owner has lost that name in the meantime.
+ */
 export function useShownOwner(address: string): { readonly text: string; readonly ownerName: string | undefined } {
   const t = useTexts('names');
   const confirmationOf = useConfirmation();

@@ -1,4 +1,7 @@
-/** Names the validators, storage nodes and the key service that are down. */
+/**
+ * Lists the failed services in the operator's notice about a network's health: validators, storage nodes, and the key service (PKG).
+ * Validators that are reachable but do not vote are listed separately.
+ */
 
 import type { ProxyStorageView, ValidatorsView } from '../../../core/operations/operator-views.ts';
 import { useTexts } from '../../app/texts.ts';

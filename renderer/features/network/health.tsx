@@ -13,7 +13,10 @@ import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', unknown: 'warning', down: 'danger' } as const;
 const often = { everyMs: HEALTH_REFRESH_MS };
 
-/** The Overview shows these findings beside the steps that mend them. */
+/**
+ * Matches the codes of maintenance findings.
+ * This notice omits them, because the Overview screen shows each one beside the controls that fix it.
+ */
 const upkeep = /^(backup-|development-keys|not-reached)/;
 
 /** `children` are extra lines about fault tolerance. They show only while the network is known to work. */
@@ -25,7 +28,8 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   const validators = useCall('ownNetwork.validators', { networkId }, often);
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});
-  // The parts of a lone node fail together, so spare ones promise nothing.
+  // If the whole network runs on one node, all its services fail together.
+  // Counting spare validators and storage nodes would then be misleading.
   const isLoneNode = useIsAlone(network) && network.isNode;
   const upgrade = health.data?.findings.find(({ code }) => code === 'ledger-upgrading');
   if (upgrade !== undefined && state === 'starting') return <Notice title={inWords(upgrade.what)}>{inWords(upgrade.remedy)}</Notice>;

@@ -1,4 +1,7 @@
-/** Shows the status of the active profile's network, and explains any problems. */
+/**
+ * Shows a member the status of the network that the active profile has joined: the connection, the authorities, the storage nodes and the
+ * chain. Each problem appears as a notice with an explanation.
+ */
 
 import { explainParts } from '../../../core/operations/connection.ts';
 import type { NetworkStatusView } from '../../../core/operations/network.ts';
@@ -17,7 +20,7 @@ import { Verification } from './verification.tsx';
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   const t = useTexts('network');
   const asked = useCall('network.status', { readsClock: true });
-  // The title bar keeps this query current.
+  // The title bar polls this same query, so its result may be newer than the one above.
   const polled = useCall('network.status', {});
   const status = polled.dataUpdatedAt > asked.dataUpdatedAt ? polled : asked;
   const { standing } = useConnectionState();

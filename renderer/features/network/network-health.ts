@@ -39,7 +39,7 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
   return problems;
 }
 
-/** Returns the parts of the connection that explain a problem. */
+/** Returns the services (chain, authorities or storage) whose state explains the given problem. */
 export function partsBehind(problem: NetworkProblem, connection: ConnectionView): ConnectionPartView[] {
   if (problem === 'offline') return troubledParts(connection);
   if (problem === 'pkg' || problem === 'someAuthorities') return [connection.authorities];
@@ -47,8 +47,8 @@ export function partsBehind(problem: NetworkProblem, connection: ConnectionView)
 }
 
 /**
- * Summarises the connection, or returns null while it is unknown. `halted` means that the chain answers but makes no blocks.
- * A silent host delays `status`, so `freshness` has the later word on the chain.
+ * Reduces the network's status to one connection state, or returns null while it is unknown. `halted` means that the chain responds but
+ * makes no blocks. A host that does not respond delays `status`, so `freshness` is more up to date about whether the chain is reachable.
  */
 export function connectionStateOf(
   status: NetworkStatusView | undefined,

@@ -1,4 +1,7 @@
-/** Maps the paths `/network`, `/pkg` and `/proxy` to screens. A path under `/network` can include a network id. */
+/**
+ * Translates links to `/network`, `/pkg` (the key service) and `/proxy` (the storage nodes) into the routes of the operator's screens.
+ * A path under `/network` can include a network id, as in `/network/<id>/members`.
+ */
 
 const fixed = new Map([
   ['/pkg', '/members'],

@@ -1,4 +1,8 @@
-/** Joins the reconciliations of a profile and of its delegate, which has a home of its own. */
+/**
+ * After a network was restored from a backup, each member's program compares its own records with the chain and repeats what was lost.
+ * This is called reconciliation. A profile can have a delegate, which works unattended from a home of its own and reconciles separately.
+ * This hook polls both, and reports the more urgent state.
+ */
 
 import { needsAttention, type ReconciliationView } from '../../../core/operations/reconciliation.ts';
 import { useCall } from '../../api/client.ts';
@@ -16,7 +20,10 @@ export function useReconciliation() {
     views,
     state: byUrgency.find((state) => views.some((view) => view.state === state)),
     needsAttention: views.some(needsAttention),
-    /** The delegate comes first, because the vault restarts after a step. */
+    /**
+     * Runs `step` for the delegate, if there is one, and then for the profile.
+     * The profile comes last, because its backend process (the vault) restarts after a step.
+     */
     async inEachHome(step: (home: { readonly ofDelegate: boolean }, view: ReconciliationView | undefined) => unknown) {
       if (hasDelegate) await step({ ofDelegate: true }, delegated.data);
       await step({ ofDelegate: false }, own.data);

@@ -1,4 +1,8 @@
-/** Shows what a restored network has lost, and lets the user go back to its network file. */
+/**
+ * The settings section that a member sees after the network was restored from a backup. It shows which of the member's datasets, requests
+ * and trades the network has lost. The restored network may use an older network file, the signed list of its services and contracts. The
+ * user can consent to that older file here, or load one from the operator.
+ */
 
 import { useState } from 'react';
 import type { ReconciliationView, UnpaidView } from '../../../core/operations/reconciliation.ts';
@@ -57,7 +61,8 @@ export function RestoreSection({ isOnline }: { readonly isOnline: boolean }) {
 
 function Consent({ file, inEachHome }: Reconciliation & { readonly file: NonNullable<ReconciliationView['olderFile']> }) {
   const t = useTexts('restore');
-  // The consent is for the file that the dialog has shown, even if another one follows.
+  // Remember the file when the dialog opens.
+  // The consent then applies to the file that the user saw, even if another file arrives in the meantime.
   const [shown, setShown] = useState<typeof file | null>(null);
   const { code, serial, ownSerial, lostMarkets, authorities, hasDevelopmentKeys } = shown ?? file;
   return (
@@ -86,6 +91,7 @@ function Consent({ file, inEachHome }: Reconciliation & { readonly file: NonNull
   );
 }
 
+/** Lets the user load a network file that the operator has sent. */
 function OperatorsFile({ inEachHome }: Reconciliation) {
   const t = useTexts('restore');
   const [file, setFile] = useState<FileView | null>(null);

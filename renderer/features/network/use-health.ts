@@ -5,7 +5,10 @@ import { call } from '../../api/client.ts';
 
 export const HEALTH_REFRESH_MS = 3_000;
 
-/** An answer from before a start, a stop or this visit says nothing about now, so it is not kept. */
+/**
+ * Returns the query for the network's health. A result is discarded when the network starts or stops, and when the user leaves the screen,
+ * because an earlier result says nothing about the present.
+ */
 export function useNetworkHealth({ id: networkId, state }: OwnNetworkView, { enabled = true } = {}) {
   return useQuery({
     queryKey: ['ownNetwork.health', { networkId }, state],

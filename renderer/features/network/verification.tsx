@@ -1,4 +1,8 @@
-/** Says in one line whether the network's answers are verified. After a fork or a restore, the user can start verifying again. */
+/**
+ * A member's program verifies the chain data that servers send to it, starting from a trusted block, the anchor.
+ * This notice shows the result in one line, for the profile and for its delegate, which works unattended with its own anchor.
+ * Verification stops if the chain has forked or was restored from a backup. The user can then reset the anchor here.
+ */
 import { useState } from 'react';
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';

@@ -1,4 +1,7 @@
-/** Sets, tests and removes the webhook of a network or of the active profile. The secret window asks for its URL. */
+/**
+ * The settings section that sets, tests and removes a webhook, the URL to which Vouchsafe sends alerts. A hosted network and the active
+ * profile can each have one. The user types the URL into a separate window for secrets, so this component only sees its host name.
+ */
 import { useMutation } from '@tanstack/react-query';
 import type { WebhookChange } from '../../../core/operations/webhook.ts';
 import { call, useCall } from '../../api/client.ts';
@@ -7,7 +10,7 @@ import { Button, ErrorPanel, Row, Section, Stack, Text, toast } from '../../ui/i
 
 const POLL_MS = 15_000;
 
-/** Without `networkId`, it is the profile's webhook. */
+/** Manages the webhook of the network `networkId`, or that of the active profile if `networkId` is omitted. */
 export function WebhookSection({ networkId = '' }: { readonly networkId?: string }) {
   const t = useTexts('network');
   const isProfile = networkId === '';

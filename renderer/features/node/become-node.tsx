@@ -1,4 +1,7 @@
-/** The button and dialog that turn one of several authorities into a node. */
+/**
+ * The button and dialog with which a company upgrades its authority (its key service) to a node, in a network that has several authorities.
+ * A node runs the company's authority, validators and storage nodes together. The dialog asks for the node's ports.
+ */
 import { useState } from 'react';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

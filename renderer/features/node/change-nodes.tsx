@@ -1,4 +1,8 @@
-/** Shows the companies after a change of the nodes, and proposes it. A company that invites a node becomes one first. */
+/**
+ * The dialog in which an operator proposes to add or remove nodes. A node is the set of services that one company runs for the network.
+ * The dialog shows which companies will run the network afterwards, and the limits of that setup.
+ * If the operator's own services are not a node yet, they are converted to one first.
+ */
 import { useState } from 'react';
 import type { AuthoritiesView } from '../../../core/operations/operator-views.ts';
 import { layoutChangeFault, layoutLimits } from '../../../core/sharing/nodes/layout.ts';
@@ -14,7 +18,7 @@ interface ChangeProps {
   readonly network: OwnNetworkView;
   readonly seen: AuthoritiesView;
   readonly title: string;
-  /** The staying and the added companies. A company can be among both. */
+  /** The names of the companies that stay and of those that are added. A name can appear twice. */
   readonly names: readonly string[];
   readonly change: { readonly add: string[]; readonly remove: string[]; readonly name?: string };
   readonly onClose: () => void;
@@ -28,9 +32,10 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
   const isSole = seen.members.length === 1;
   const ports = portsIn(typed);
   const { id: networkId, isNode } = network;
-  // A network that lists nodes has made its hand-over.
+  // In the hand-over, the network's creator passes control to the authorities.
+  // If the network file already lists nodes, the hand-over has taken place.
   const needsHandOver = !useCall('ownNetwork.file', { networkId }).data?.hasNodes && isSole;
-  // A network's first authority takes the name of its node.
+  // The change renames a network's first authority after its node, so show the node's name for the operator's own company.
   const status = useNodeStatus(network).data;
   const listedName = seen.members.find(({ isOwn }) => isOwn)?.name;
   const next = [...new Set(names.map((each) => (each === listedName ? (status?.name ?? each) : each)))];

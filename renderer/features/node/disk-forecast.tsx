@@ -1,4 +1,6 @@
-/** Says when the node's disk will be full. */
+/**
+ * A notice on the operator's Overview screen. It shows the free disk space of the company's node, and estimates when the disk will be full.
+ */
 import { diskOutlook } from '../../../core/operations/node-status.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -10,7 +12,7 @@ export function DiskForecast({ network }: { readonly network: OwnNetworkView }) 
   const t = useTexts('node');
   const language = useLanguage();
   const { data, error } = useNodeStatus(network);
-  // The table of companies shows the error.
+  // Show nothing on an error, because `CompanyTable` uses the same query and displays the error.
   if (error !== null || data === undefined) return null;
   const { freeBytes, growthBytesPerDay, daysUntilFull } = data.disk;
   const outlook = diskOutlook(data.disk);

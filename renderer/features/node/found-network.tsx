@@ -1,4 +1,7 @@
-/** The button and dialog with which a node that has no network proposes a founding. */
+/**
+ * The button and dialog with which an operator proposes to found a new network together with other companies. They are for a node (one
+ * company's services) that belongs to no network yet. The operator enters the network's name and the addresses of the other nodes.
+ */
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';

@@ -1,11 +1,13 @@
-/** Says that a typed host is a private or loopback address. */
+/**
+ * Warns an operator who types a private or loopback address as the host of a node, because members elsewhere cannot reach such an address.
+ */
 import { hostWarning } from '../../../core/sharing/address-warning.ts';
 import { useLocalizedText } from '../../app/texts.ts';
 import { Notice, useSettled } from '../../ui/index.ts';
 
 export function HostWarning({ host }: { readonly host: string }) {
   const inWords = useLocalizedText();
-  // The beginning of every name looks private, because it has no dot yet.
+  // Wait for a pause in the typing. A half-typed host name has no dot yet, so it would look private.
   const warning = hostWarning(useSettled(host.trim()));
   return warning && <Notice kind="warning">{inWords(warning)}</Notice>;
 }

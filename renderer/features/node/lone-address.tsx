@@ -1,4 +1,7 @@
-/** Where members reach a network of one company. A network of single services can move to one port here. */
+/**
+ * Shows the operator the address at which members reach a network that one company runs alone.
+ * If the network's services still run separately, each on its own port, the section offers to combine them into a node with a single port.
+ */
 import type { OutsideReach } from '../../../core/operations/network-health.ts';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';

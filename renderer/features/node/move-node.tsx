@@ -1,4 +1,7 @@
-/** The button and dialog that change a node's address. */
+/**
+ * The button and dialog with which an operator changes the host name, the ports or the certificate of the company's node.
+ * If several companies run the network, the change is a proposal that needs their approval.
+ */
 import { useState } from 'react';
 import type { NodeStatusView } from '../../../core/operations/node-status.ts';
 import { call } from '../../api/client.ts';

@@ -1,4 +1,7 @@
-/** Shows how far a founding or a change of the nodes has come, and warns if the network does not know the node's address. */
+/**
+ * Shows an operator the progress of founding a network, or of adding, removing or moving nodes. A node is the set of services that one
+ * company runs. If the network lists an outdated address for this node, a warning lets the operator announce the current one.
+ */
 import { useState } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';

@@ -1,4 +1,7 @@
-/** The button and dialog that move a sole operator's network to one port. The folder becomes a node first. */
+/**
+ * The button and dialog with which a network's only operator moves all services to a single port. This takes two steps.
+ * The separate services are first converted to a node, which runs them together, and the node's address is then published to the network.
+ */
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';

@@ -1,4 +1,7 @@
-/** Shows the address that a company sends to the others, and the ports that it must open. `children` are further buttons. */
+/**
+ * Shows an operator the company's own address, with a button to copy it for the other companies that run the network.
+ * It also names the ports to open in the firewall. `children` are extra buttons.
+ */
 import { Check, Copy } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useAction } from '../../api/client.ts';

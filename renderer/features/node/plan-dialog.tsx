@@ -1,4 +1,8 @@
-/** The dialog that proposes a change of the nodes. If the change locks out members with an older release, it asks once more. */
+/**
+ * The common dialog for a plan: a proposal to add, remove or move the nodes that run a network.
+ * If the change would lock out members who use an older version of Vouchsafe, the backend refuses it at first.
+ * The dialog then shows that warning, and the operator can confirm it and submit again.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { errorViewOf } from '../../api/client.ts';
@@ -8,11 +12,11 @@ import { reveal } from '../catalogue/decision-dialog.tsx';
 
 interface PlanProps {
   readonly title: string;
-  /** Returns the proposal, or null if nothing changes. Without this function, the button is disabled. */
+  /** Submits the proposal and resolves to it, or to null if nothing would change. Pass null to disable the button. */
   readonly onPropose: ((locksOutOlderMembers: boolean) => Promise<object | null>) | null;
   readonly onClose: () => void;
   readonly isDanger?: boolean;
-  /** No other company has to approve. */
+  /** True if one company runs the network, so the change needs no approval from others. */
   readonly isAlone?: boolean;
   readonly children: ReactNode;
 }

@@ -1,4 +1,7 @@
-/** The fields for the two ports of a node. An empty field stands for any free port. */
+/**
+ * The form fields in which an operator enters the two ports of a node: its main port, and the port for its validators.
+ * An empty field means that any free port may be used.
+ */
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';
 import styles from '../first-start/first-start.module.css';
@@ -9,7 +12,7 @@ export const freePorts: TypedPorts = { port: '', validatorPort: '' };
 
 export const isPort = (text: string) => /^\d*$/.test(text) && Number(text) <= 65_535;
 
-/** Returns null if a field is invalid. */
+/** Converts the typed ports to numbers, with 0 for an empty field. Returns null if a field is invalid. */
 export function portsIn({ port, validatorPort }: TypedPorts) {
   return isPort(port) && isPort(validatorPort) ? { port: Number(port), validatorPort: Number(validatorPort) } : null;
 }

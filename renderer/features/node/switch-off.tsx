@@ -1,4 +1,4 @@
-/** Answers "Can we switch off now?". */
+/** A notice that tells an operator whether the company's node can be shut down now without stopping the network, and gives the reasons. */
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
@@ -8,7 +8,7 @@ export function SwitchOff({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
   const inWords = useLocalizedText();
   const { data, error, isFetchedAfterMount } = useNodeStatus(network);
-  // An earlier yes may be wrong by now.
+  // Never show a cached result, because it might say that shutting down is safe when that has since changed.
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (data === undefined || !isFetchedAfterMount) return <Skeleton lines={2} />;
   const { answer } = data.switchOff;

@@ -1,4 +1,7 @@
-/** The section about the company's own node: its address, and the ways to change it. */
+/**
+ * The section in which an operator sees and changes the address of the company's node, which runs its authority, validators and storage
+ * nodes together. A company that has no node yet gets a button to create one.
+ */
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

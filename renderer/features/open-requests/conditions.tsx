@@ -1,4 +1,7 @@
-/** Shows a request's conditions: one row for each column, with its range drawn. */
+/**
+ * Shows the conditions of a buyer's request, with one row for each requested column (a slot) and a small drawing of each allowed range.
+ * For an owner, the rows can also show whether its data meets each condition. For a buyer, they can show which conditions an offer proves.
+ */
 import { Check, CircleHelp, PackageSearch, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
@@ -13,11 +16,14 @@ type State = keyof typeof marks;
 
 interface ConditionsProps {
   readonly words: RequirementWordsView;
-  /** Adds the owner's own values, and whether they meet each condition. */
+  /**
+   * The result of checking the owner's data against the request.
+   * If set, the rows also show the owner's values, and whether they meet each condition.
+   */
   readonly trial?: DryRunView;
   /** Marks which conditions an offer proves, and which are checked after delivery. */
   readonly isProved?: boolean;
-  /** Returns what stands below the name of the requested column at `place`. */
+  /** Returns extra content to show below the name of the requested column at `index`. */
   readonly belowName?: (place: number) => ReactNode;
 }
 
@@ -87,7 +93,10 @@ function Line({ condition: { label, asked, yours, drawn }, state }: { readonly c
 const percent = (share: number) => `${(share * 100).toFixed(2)}%`;
 const ends = ([from, to]: Stretch) => ({ x1: percent(from), x2: percent(to), y1: '50%', y2: '50%' });
 
-/** The text above the drawing has the same figures, so screen readers skip it. */
+/**
+ * Draws the requested range, and the range of the owner's values if it is known.
+ * Screen readers skip the drawing, because the text above it has the same figures.
+ */
 function Range({ asked, yours }: NonNullable<Condition['drawn']>) {
   const bounds = [...new Set(asked)].filter((at) => at > 0 && at < 1);
   return (

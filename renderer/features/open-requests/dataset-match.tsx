@@ -1,6 +1,7 @@
 /**
- * Shows which of the owner's datasets meet a request.
- * The owner selects one dataset, and then sees what this dataset still lacks and what to do next.
+ * Shows which of an owner's datasets meet a buyer's request. When the owner selects a dataset, a dry run checks the conditions on this
+ * computer. It uses the part that would be offered, by default only the requested columns and time range. The owner then sees the next
+ * step, such as confirming columns, adding units or making the offer.
  */
 
 import { FileUp, Lock, Scissors } from 'lucide-react';
@@ -42,7 +43,10 @@ interface Asked {
   readonly words: RequirementWordsView;
 }
 
-/** The result for the columns that the owner chose or confirmed. Null if it adds nothing to the dataset's verdict. */
+/**
+ * The result of the dry run for the columns that the owner chose or confirmed. It replaces the dataset's automatic verdict in the list.
+ * Null keeps that verdict.
+ */
 type Confirmed = 'meets' | 'lacks-unit' | null;
 
 /** The number of datasets listed at first. The owner's next step appears below the list, and a longer list would push it off the screen. */
@@ -63,7 +67,7 @@ export function DatasetMatch({ datasetId, ...asked }: Asked & { readonly dataset
   const [picked, setPicked] = useState<string>();
   const [confirmed, setConfirmed] = useState<Confirmed>(null);
   if (picked === undefined && ranked[0] !== undefined) setPicked(ranked[0].datasetId);
-  // The picked dataset leaves the page when the user turns the page, or when its rank changes.
+  // Load the selected dataset separately, because it drops out of the current page when the user turns the page or the ranking changes.
   const single = useCall('requirement.matches', { requestId, datasetId: picked ?? '' }, { enabled: picked !== undefined });
   const match = ranked.find((each) => each.datasetId === picked) ?? single.data?.items[0] ?? ranked[0];
   if (match === undefined)
@@ -154,7 +158,10 @@ function Trial({ match, onConfirmed, ...asked }: TrialProps) {
   );
 }
 
-/** Tries the part of the dataset that the request asks for, with the owner's changes. */
+/**
+ * Checks the request's conditions against the part of the dataset that would be offered, including the owner's changes to that part.
+ * Shows the result and the next step.
+ */
 function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { readonly dataset: DatasetView }) {
   const t = useTexts('open-requests');
   const inWords = useLocalizedText();
@@ -246,7 +253,7 @@ interface NextStepProps extends Asked {
   readonly dataset: DatasetView;
   readonly result: DryRunView;
   readonly cut: CutChoice;
-  /** Whether the owner has changed the part. The verdict of `match` is about the part that was asked. */
+  /** Whether the owner has changed the part. The verdict in `match` applies only to the unchanged part. */
   readonly isChanged: boolean;
   /** Whether the columns that the owner chose lack only their units. */
   readonly lacksUnit: boolean;
@@ -260,7 +267,7 @@ function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, o
   const inWords = useLocalizedText();
   const { verdict } = match;
   const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
-  // The owner's consent is tied to the words that were shown, so another choice of columns asks again.
+  // Store the text of the warnings that the owner accepted. If other columns lead to other warnings, the owner must accept those too.
   const [accepted, setAccepted] = useState('');
   if (verdict === 'answered' || (!isChanged && (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered'))) {
     return (
@@ -309,6 +316,10 @@ function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, o
   );
 }
 
+/**
+ * Asks whether columns without a unit are in the requested units.
+ * If the owner agrees, makes a copy of the dataset with those units, and continues with the copy.
+ */
 function AddUnits({
   requirement: { requestId },
   words,
@@ -338,7 +349,7 @@ function AddUnits({
   );
 }
 
-/** A dataset of version 1 can be checked only after it is recorded again. */
+/** Asks the owner to publish a dataset again. A dataset in the format of version 1 can be checked against a request only after that. */
 function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
   const t = useTexts('open-requests');
   const d = useTexts('datasets');

@@ -9,7 +9,7 @@ import { Section, Select, Stack, Text } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { ConditionRows } from './conditions.tsx';
 
-/** The conditions where no data is compared with them. */
+/** Shows the conditions alone, for when there is no dry run to compare them with. */
 export function UntriedConditions({ words }: { readonly words: RequirementWordsView }) {
   const t = useTexts('open-requests');
   return (

@@ -1,4 +1,8 @@
-/** The card before an offer: what the buyer gets, what the owner gets, and who else could read the data. */
+/**
+ * The card on which an owner reviews and submits an offer for a buyer's request.
+ * It shows what the buyer gets, what the owner earns, and who else could read the data.
+ * An offer contains a part of the dataset, which means chosen columns and a time range. The owner can add a preview and the original file.
+ */
 
 import { ShieldCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -36,7 +40,7 @@ interface OfferProps {
   readonly dataset: DatasetView;
   /** The position of the dataset's column for each column that the request asks for. */
   readonly columns: number[];
-  /** How the offered part differs from what was asked. */
+  /** The owner's changes to the offered part, compared with what the request asks for. */
   readonly cut: CutChoice;
   readonly acceptUnits: boolean;
   /** The button that changes the part. */
@@ -121,7 +125,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   );
 }
 
-/** `onTick` is null while the choice cannot change. */
+/** The checkbox that adds the original imported file to the offer. It is disabled if `onTick` is null. */
 function Original({
   file,
   isTicked,

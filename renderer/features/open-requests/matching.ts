@@ -1,4 +1,7 @@
-/** What the owner's screens derive from an open request. */
+/**
+ * Helpers for the screens on which an owner compares its datasets with buyers' requests. They work out whether a request still accepts
+ * offers, whether a dataset lacks only units, and which value ranges buyers ask for. A slot is one column that a request asks for.
+ */
 
 import type { ColumnView } from '../../../core/operations/datasets.ts';
 import type { DryRunView, OpenRequestView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
@@ -14,7 +17,7 @@ export function closedBecause(
   if (mine) return 'mine';
   if (isPast(terms.deadline, nowSeconds)) return 'over';
   if (state !== 'open') return 'closed';
-  // Only a request of version 1 has no `marketClosed`. Such a request takes no more offers either.
+  // `marketClosed` is missing only in requests of version 1, and those do not accept offers either.
   return words === null || marketClosed !== false ? 'no-words' : null;
 }
 
@@ -29,7 +32,10 @@ export function lacksOnlyUnits(words: RequirementWordsView, { slots, columns }: 
   );
 }
 
-/** Returns the value range that each request asks of one column. `open` must be the list for the column's dataset. */
+/**
+ * Returns the value range that each open request asks of one dataset column.
+ * The requests in `open` must have been matched against that column's dataset.
+ */
 export function rangesAsked(
   open: readonly OpenRequestView[],
   { source, unit }: Pick<ColumnView, 'source' | 'unit'>,

@@ -15,12 +15,12 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Contents } from '../parts/contents.tsx';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
 
-/** More names would hide the other facts. The details have all columns. */
+/** The summary lists at most this many column names, so that they do not crowd out the other facts. The details show all columns. */
 const NAMES_MAX = 8;
 
 interface Offered {
   readonly contents: OfferContentsView;
-  /** The dataset that is cut. */
+  /** The dataset from which the offered columns and rows are taken. */
   readonly source: DatasetView;
 }
 

@@ -1,4 +1,7 @@
-/** Lists the open requests, best fit first, with the details of the selected request beside the list. */
+/**
+ * Shows an owner the open requests of buyers, starting with those that the owner's datasets fit best.
+ * The details of the selected request appear beside the list.
+ */
 import { Inbox, SearchX } from 'lucide-react';
 import { useState } from 'react';
 import { Link, useLocation } from 'wouter';

@@ -1,4 +1,7 @@
-/** Gives a request's conditions as one line, and warns about its units. */
+/**
+ * Two helpers for showing a buyer's request: a hook that formats its conditions as one line of text, and a warning about misinterpreted
+ * units.
+ */
 
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
@@ -7,7 +10,7 @@ import { requirementSentence, sentenceText } from '../../model/requirement-sente
 import { Notice } from '../../ui/index.ts';
 
 /**
- * Returns a function that formats a request's description (`words`) as plain text.
+ * Returns a function that formats a request's conditions as plain text.
  * If the request has no valid description, the function returns a warning text instead.
  */
 export function useRequestText(): (words: RequirementWordsView | null) => string {
@@ -22,7 +25,10 @@ export function useRequestText(): (words: RequirementWordsView | null) => string
         );
 }
 
-/** Warns about a published request whose units keep the right data from fitting. */
+/**
+ * Warns if a request was published with a unit that is interpreted differently than the buyer probably meant.
+ * Suitable data would then not match the request.
+ */
 export function MisreadRequest({ words }: { readonly words: RequirementWordsView | null }) {
   const inWords = useLocalizedText();
   const sentences = words?.slots.flatMap((slot) => misreadUnit(slot) ?? []) ?? [];

@@ -1,4 +1,4 @@
-/** The backup of a whole network. */
+/** The backup section of the operator's Overview screen, for a network that this computer hosts. */
 
 import { Archive } from 'lucide-react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
@@ -8,8 +8,8 @@ import { Button, formatBytes, formatTime, Notice, Row, Section, Stack, TaskProgr
 import { ScheduleButtons, ScheduleFacts, useBackingUp, useSchedule } from './schedule.tsx';
 
 /**
- * Saves the whole network to one file, now or on a schedule.
- * Shows a warning if there is no backup yet, or if this computer's authority has received a new share since the last backup.
+ * Lets the operator save the whole network to one file, now or on a schedule.
+ * Shows the time of the last backup, or a warning if there is none and none is running.
  */
 export function Backup({
   network: { id: networkId, lastBackupAtMs, state },

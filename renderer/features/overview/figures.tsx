@@ -1,4 +1,7 @@
-/** The key figures of a network. Each figure links to the screen with its details. */
+/**
+ * The key figures on the operator's Overview screen: members, running validators, reachable storage nodes, and this month's sales.
+ * Each figure links to the screen with its details.
+ */
 
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';

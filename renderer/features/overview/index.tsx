@@ -1,4 +1,7 @@
-/** The operator's first screen: network health, key figures and pending decisions. */
+/**
+ * The Overview, the first screen for the operator of a network. It shows the network's health, key figures, pending decisions and backups.
+ * The most urgent action gets the primary button.
+ */
 
 import { Play } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -61,7 +64,8 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
   const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
   const services = useCall('app.services', {}).data ?? [];
-  // A change of the nodes publishes its checkpoint by itself.
+  // An approved change of the nodes publishes its own checkpoint (the block from which members verify the chain), so the manual steps for
+  // that are hidden meanwhile.
   const isChanging = useNodeStatus(network).data?.changes.some(({ isApproved }) => isApproved);
   const findings = useNetworkHealth(network, whenUp).data?.findings ?? [];
   const authorityRuns = services.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');

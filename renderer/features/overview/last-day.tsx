@@ -1,4 +1,7 @@
-/** The last 24 hours of a network: when its parts on this computer ran, and how many transactions it recorded. */
+/**
+ * The section of the operator's Overview screen about the last 24 hours. It shows when the validators, the key service (PKG) and the
+ * storage nodes (proxies) on this computer were up or down, and how many transactions the network recorded.
+ */
 import { countsByHour, type DaySpans, dayMs, gapsIn, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -105,7 +108,10 @@ function Outages({ spans }: { readonly spans: DaySpans }) {
   );
 }
 
-/** The validators know only the time since they started. A failure to ask them is shown by the network's status above. */
+/**
+ * Charts the transactions per hour. The validators have figures only for the time since they started.
+ * Renders nothing without those figures, because the status notice on the same screen already reports the failure.
+ */
 function Transactions({ networkId }: { readonly networkId: string }) {
   const t = useTexts('overview');
   const pace = useCall('ownNetwork.pace', { networkId, minutes: 1440 }, { everyMs: 60_000 }).data;

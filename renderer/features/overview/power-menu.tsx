@@ -18,7 +18,7 @@ export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
   const removing = useTask('ownNetwork.remove');
   const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
   const close = () => setAsked(null);
-  // A lone node is the whole network.
+  // If one company runs the network alone, stopping its node stops the whole network, so the dialogs speak of the network.
   const isAlone = useIsAlone(network);
   const ofNode = isAlone ? 'Network' : 'Node';
   const subject = isNode ? ofNode : groups.length === 0 ? 'Authority' : 'Network';

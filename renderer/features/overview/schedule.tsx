@@ -1,4 +1,7 @@
-/** The backup schedule of a network: its warning, its facts and its dialog. */
+/**
+ * The components with which an operator manages a network's automatic backups: a warning if a backup is overdue or has failed, a summary of
+ * the schedule, and the buttons and dialog that change it.
+ */
 import { CalendarClock } from 'lucide-react';
 import { useState } from 'react';
 import { backupsKeptMax, defaultRhythm, type ScheduleView } from '../../../core/operations/unattended.ts';
@@ -22,10 +25,13 @@ import styles from './overview.module.css';
 
 const intervals = [1, 6, 12, 24, 168];
 
-/** The answer is polled, because no event says that a backup has become overdue. */
+/** Returns the query for the backup schedule. It polls, because no event reports that a backup has become overdue. */
 export const useSchedule = (networkId: string) => useCall('ownNetwork.schedule', { networkId }, { everyMs: 15_000 });
 
-/** A running scheduler begins a due backup within seconds, and the backup stays due until it has ended. */
+/**
+ * Returns whether a scheduled backup is in progress. This is assumed if a backup is due and the scheduler is running, because the scheduler
+ * starts a due backup within seconds, and the backup stays due until it has ended.
+ */
 export function useBackingUp(networkId: string): boolean {
   const schedule = useSchedule(networkId).data;
   const services = useCall('app.services', {}).data ?? [];

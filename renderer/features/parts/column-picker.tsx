@@ -1,4 +1,7 @@
-/** The list in which the owner ticks, renames and rounds the columns of a part. */
+/**
+ * The searchable list in which an owner chooses the columns of a part, which is an extract of a dataset with chosen columns and a time
+ * range. The owner can also rename each chosen column, and round its values.
+ */
 import { Pencil } from 'lucide-react';
 import { useState } from 'react';
 import type { ColumnView } from '../../../core/operations/datasets.ts';
@@ -21,7 +24,7 @@ import {
 import { type ColumnChange, type PartDraft, unchanged } from './part-draft.ts';
 import styles from './parts.module.css';
 
-/** The number of columns that the list gains at a time. A dataset may have a thousand. */
+/** The number of columns shown at first, and added each time the user asks for more. A dataset may have a thousand columns. */
 const SHOWN_AT_ONCE = 50;
 /** The coarsest rounding that the list offers is to thousands. */
 const PLACES_MIN = -3;

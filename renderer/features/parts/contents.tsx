@@ -1,4 +1,7 @@
-/** Shows what a part or an offer holds: its columns, period and rows, and the first rows. */
+/**
+ * Shows an owner what an offer or a part (an extract of a dataset) will contain: its columns, time range and number of rows, and a table of
+ * the first rows.
+ */
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { ContentsView } from '../../../core/operations/parts.ts';
 import { localeOf } from '../../../electron/language.ts';
@@ -11,11 +14,13 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
 
-/** More names would hide the other facts. The table of the first rows has all columns. */
+/**
+ * At most this many column names are listed, so that they do not crowd out the other facts. The table of the first rows has all columns.
+ */
 const NAMES_MAX = 8;
 const ROWS_SHOWN = 3;
 
-/** `source` is the dataset that is cut. `more` has further facts, which follow the number of rows. */
+/** `source` is the dataset from which the contents are taken. `more` holds extra entries to list after the number of rows. */
 export function Contents({
   contents: { columns, rows, period, firstRows, notes },
   source,

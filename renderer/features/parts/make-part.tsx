@@ -1,4 +1,7 @@
-/** The button with which an owner makes a part of a dataset, and keeps it as a dataset of its own. */
+/**
+ * The button and dialog with which an owner extracts chosen columns and a time range from a dataset.
+ * The extract, called a part, is saved as a dataset of its own.
+ */
 import { Scissors } from 'lucide-react';
 import { useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
@@ -26,7 +29,10 @@ export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
 
 interface NewPartProps {
   readonly dataset: DatasetView;
-  /** The part that the owner wants to sell. The dialog starts with it, and leads to the page that sells it. */
+  /**
+   * Set if the part is made in order to sell it.
+   * The dialog then starts with this selection, and afterwards opens the page for selling the new part.
+   */
   readonly forSale?: PartDraft;
   readonly onClose: () => void;
 }

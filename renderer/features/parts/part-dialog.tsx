@@ -1,4 +1,8 @@
-/** The dialog in which the owner chooses a part of a dataset, either to keep it or for an offer. */
+/**
+ * The dialog in which an owner chooses a part of a dataset, which means some of its columns and a time range.
+ * The part is either saved as a new dataset or used for an offer.
+ * The form's values (the draft) are converted to a cut, the description from which the backend makes the part and a live preview of it.
+ */
 import { type ReactNode, useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
@@ -22,13 +26,13 @@ interface PartDialogProps {
   readonly busy?: boolean;
   readonly onConfirm: (draft: PartDraft, cut: CutChoice) => void;
   readonly onClose: () => void;
-  /** Further fields, which follow the contents. */
+  /** Extra form fields, shown below the preview of the contents. */
   readonly children?: ReactNode;
-  /** Takes the place of the summary beside the buttons. */
+  /** If set, replaces the summary beside the buttons. */
   readonly status?: ReactNode;
 }
 
-/** Returns the positions of the columns that a part always has. */
+/** Returns the positions of the columns that cannot be removed from the part: time columns, and those that the request asks for. */
 export function fixedColumns({ columns }: DatasetView, asked: readonly number[] = []): number[] {
   return columns.flatMap(({ source, type }) => (type === 'time' || asked.includes(source) ? source : []));
 }
@@ -98,9 +102,13 @@ export function PartDialog(props: PartDialogProps) {
   );
 }
 
-/** Asks what the cut would give, once the user pauses. `isCurrent` says that the answer belongs to the latest cut. */
+/**
+ * Loads a preview of the part that the cut would produce, once the user stops editing.
+ * `isCurrent` is true if the result belongs to the latest cut.
+ */
 function useContents({ datasetId, columns }: DatasetView, chosen: CutChoice | null, asked: PartDialogProps['asked']) {
-  // A cut without a list of columns leaves out those that are empty in its period. A list that names such a column is refused.
+  // If all columns are chosen, omit the list of columns.
+  // The backend then skips columns that are empty in the time range, whereas it would refuse a list that names such a column.
   const isAll = asked === undefined && columns.every(({ source, type }) => type === 'time' || chosen?.columns?.includes(source));
   const cut = chosen && isAll ? { ...chosen, columns: undefined } : chosen;
   const settled = useSettled(cut);

@@ -1,4 +1,8 @@
-/** Defines the draft of a part: what the owner has ticked and typed. Validates a draft and converts it to a cut. */
+/**
+ * The logic of the form in which an owner chooses a part of a dataset, which means some of its columns and a time range. A draft holds what
+ * the owner has ticked and typed. This file validates a draft and converts it to a cut, the description from which the backend makes the
+ * part. It also formats times for the form's fields.
+ */
 import { offsetText, Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { CutChoice, Take } from '../../../core/dataset/table/cut-choice.ts';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
@@ -7,7 +11,7 @@ import type { Refusal } from '../../../core/dataset/typed/typed.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { typedDate } from '../../model/figures.ts';
 
-/** How a column differs from its source. An empty title keeps the name, and null keeps the decimal places. */
+/** How a column is renamed and rounded. An empty `title` keeps its name, and null for `places` keeps its decimal places. */
 export interface ColumnChange {
   readonly title: string;
   readonly places: number | null;
@@ -17,7 +21,7 @@ export const unchanged: ColumnChange = { title: '', places: null };
 export interface PartDraft {
   /** The positions of the ticked columns. */
   readonly columns: readonly number[];
-  /** The changes by position. Those of a column that is not in the part have no effect. */
+  /** The changes, by column position. A change to a column that is not in the part has no effect. */
   readonly changes: Readonly<Record<number, ColumnChange>>;
   /** Dates or times in the dataset's zone. Either may be empty, and `before` is not included. */
   readonly from: string;
@@ -44,7 +48,9 @@ export function zoneName(zone: Zone): string {
   return !zone.isFixed ? zone.name : zone.offsetAt(0) === 0 ? 'UTC' : offsetText(zone.offsetAt(0));
 }
 
-/** `fixed` has the positions of the columns that are in the part without a tick. */
+/**
+ * Validates a draft and converts it to a cut. `fixed` holds the positions of the columns that are always in the part, even without a tick.
+ */
 export function readPart(draft: PartDraft, zone: Zone, fixed: readonly number[]): PartReading {
   const problems: PartReading['problems'] = {};
   const timeOf = (field: 'from' | 'before') => {
@@ -70,7 +76,10 @@ export function readPart(draft: PartDraft, zone: Zone, fixed: readonly number[])
   return { cut: Object.keys(problems).length === 0 ? cut : null, problems };
 }
 
-/** Writes a time exactly, and as briefly as the user would type it. It always has a time of day, so it means the same as a start and an end. */
+/**
+ * Formats a time for an input field, exactly, but without zero seconds or milliseconds.
+ * The text always includes the time of day, because a date alone would mean different moments at the start and at the end of a range.
+ */
 export function typedTime(ms: number, zone: Zone, language: string): string {
   const offset = zone.offsetAt(Math.floor(ms / 1000));
   const clock = new Date(ms + offset * 1000).toISOString().replace(/(?:(?::00)?\.000)?Z$/, '');
@@ -79,11 +88,14 @@ export function typedTime(ms: number, zone: Zone, language: string): string {
 
 function typedClock(iso: string, offset: number, zone: Zone, language: string): string {
   const text = typedDate(iso.replace('T', ' '), language);
-  // A time in the hour in which the clocks change needs its offset.
+  // A local time is ambiguous in the hour in which the clocks change, so add the UTC offset in that case.
   return readTime(text, 'start', zone).ok ? text : `${text}${offsetText(offset)}`;
 }
 
-/** The steps to which a dragged time is rounded, each with the length of its text. */
+/**
+ * The steps in milliseconds to which a time selected on the chart can be rounded.
+ * The second number is how many characters of the ISO time to keep.
+ */
 const steps = [
   [DAY_MS, 10],
   [3_600_000, 16],
@@ -92,7 +104,10 @@ const steps = [
   [1, 23],
 ] as const;
 
-/** Writes a period that was dragged on a chart. It is rounded to a step of at most a tenth of its length. */
+/**
+ * Converts a time range that the user dragged on a chart to the texts of the two fields.
+ * The times are rounded to a step of at most a tenth of the range's length.
+ */
 export function draggedPeriod(fromMs: number, toMs: number, zone: Zone, language: string): Pick<PartDraft, 'from' | 'before'> {
   const [step, length] = steps.find(([each]) => each * 10 <= toMs - fromMs) ?? steps[4];
   const textOf = (ms: number) => {

@@ -1,4 +1,7 @@
-/** Says of which dataset a part is a part. */
+/**
+ * A part is a dataset that holds chosen columns and a time range of another dataset, its source.
+ * These helpers show a part together with its source: as a link, as a cell in the list of datasets, and in a suggested title.
+ */
 import { CornerDownRight } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
@@ -14,7 +17,10 @@ export function SourceLink({ part: { sourceId, sourceName } }: { readonly part: 
   return sourceName === null ? t('part.of-deleted') : <Link to={`/datasets/${sourceId}`}>{t('part.of', { name: sourceName })}</Link>;
 }
 
-/** The name of a part in a list. The part is indented if the page has its source, and otherwise names that source. */
+/**
+ * Shows a part's name in the list of datasets. If its source is on the same page of the list, the part is indented below it.
+ * Otherwise the cell names the source.
+ */
 export function PartCell({
   name,
   part: { sourceId, sourceName, depth, forOffer },
@@ -39,7 +45,10 @@ export function PartCell({
   );
 }
 
-/** Suggests a title for the catalogue. Buyers search for the dataset, and a part is named only after its columns. */
+/**
+ * Suggests a title for listing a dataset in the catalogue.
+ * A part's own name only lists its columns, so the name of its source is put in front, because that is what buyers search for.
+ */
 export function suggestedTitle({ name, part }: DatasetView): string {
   return !part?.sourceName || name.includes(part.sourceName) ? name : `${part.sourceName}: ${name}`;
 }

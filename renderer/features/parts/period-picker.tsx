@@ -1,4 +1,7 @@
-/** The chart and the fields in which the owner chooses the period of a part, and thins out its rows. */
+/**
+ * The chart and fields in which an owner chooses the time range of a part, which is an extract of a dataset.
+ * The owner can also reduce the part to one row per interval, such as hourly means.
+ */
 import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
@@ -18,9 +21,9 @@ interface PickerProps {
   readonly drawn: ColumnView | undefined;
   readonly draft: PartDraft;
   readonly reading: PartReading;
-  /** The cut with the limits of a request, if the part is for an offer. */
+  /** If the part is for an offer, the owner's selection narrowed to the time range that the buyer has requested. */
   readonly limited: CutChoice | undefined;
-  /** False if the choice gives no part. The chart then shows the whole dataset. */
+  /** False if the selection does not yield a valid part. The chart then shows the whole dataset. */
   readonly hasRows: boolean;
   readonly onChange: (change: Partial<PartDraft>) => void;
 }
@@ -74,7 +77,10 @@ export function PeriodPicker(props: PickerProps) {
   );
 }
 
-/** Shows the period with half its length on each side, so the next drag can both narrow and widen it. */
+/**
+ * The chart on which the owner drags to select a time range.
+ * It shows a margin of half the range's length on each side, so the next drag can both narrow and widen the range.
+ */
 function Readings({ dataset, drawn, draft, reading, limited, hasRows, onChange }: PickerProps & { readonly drawn: ColumnView }) {
   const language = useLanguage();
   const t = useTexts('parts');

@@ -1,4 +1,7 @@
-/** The form in which the user gives a member a private name. It starts from the name in that member's invitation. */
+/**
+ * The inline form in which the user gives a member a private name, which stays on this computer.
+ * If the member has no private name yet, the form suggests the name from that member's invitation.
+ */
 import { Check, X } from 'lucide-react';
 import { useState } from 'react';
 import type { RoleName } from '../../../core/operations/shapes.ts';

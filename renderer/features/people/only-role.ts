@@ -1,8 +1,10 @@
-/** Chooses the role in the default name of a person, as in "Owner 46AF". */
+/**
+ * A member without a name is labelled with a role and part of its address, as in "Owner 46AF". This file chooses the role for that label.
+ */
 import type { PersonView } from '../../../core/operations/history.ts';
 import { type RoleName, roleName } from '../../../core/operations/shapes.ts';
 
-/** Returns a person's role, if the person has appeared in only one. */
+/** Returns the person's role, or undefined unless the person has appeared in exactly one role. */
 export function onlyRole({ roles }: PersonView): RoleName | undefined {
   return roles.length === 1 ? roleName.safeParse(roles[0]).data : undefined;
 }

@@ -1,4 +1,7 @@
-/** Shows the preview of an offer to its buyer, and whether the judges check it. */
+/**
+ * Shows a buyer the preview of an offer: a chart, and perhaps some rows, that can be seen before paying. It also says whether the network's
+ * judges, who decide a sale that the buyer does not confirm, will check the preview against the real data.
+ */
 import { BadgeCheck, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import type { OfferView } from '../../../core/operations/offers.ts';
@@ -10,12 +13,17 @@ import { hasChart, PreviewChart, PreviewContent } from './preview-content.tsx';
 
 type Fetched = ResponseOf<'offer.preview'>;
 
-/** `described` is the description that the buyer reads. The call fails if the offer has another one. */
+/**
+ * Loads an offer's preview. `described` is the hash of the offer's description that the buyer is reading.
+ * The call fails if the description has changed.
+ */
 function usePreview(offerId: string, described: string) {
   return useCall('offer.preview', { offerId, described });
 }
 
-/** The part of an offer's card: the chart of the first requested column that has one. */
+/**
+ * The preview on an offer's card. It shows the chart of the first requested column that has one, and a button that opens the whole preview.
+ */
 export function OfferChart({ offer, described }: { readonly offer: OfferView; readonly described: string }) {
   const t = useTexts('previews');
   const [isOpen, setOpen] = useState(false);
@@ -23,7 +31,7 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
   if (result.data === undefined) return <Missing result={result} />;
   const { preview, isChecked } = result.data;
   const charts = preview.columns.filter(hasChart);
-  // A preview cuts long titles.
+  // A preview truncates long column titles, so fall back to matching the start of the title.
   const asked = offer.answer?.flatMap(
     ({ title }) => charts.find((each) => each.title === title) ?? charts.find((each) => title.startsWith(each.title)) ?? [],
   );
@@ -49,7 +57,7 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
   );
 }
 
-/** Says before a purchase what the offer's preview is worth. */
+/** Tells the buyer, before a purchase, whether the judges will check the offer's preview. */
 export function PreviewAssurance({ offerId, described }: { readonly offerId: string; readonly described: string }) {
   const result = usePreview(offerId, described);
   return result.data === undefined ? <Missing result={result} /> : <Assurance fetched={result.data} />;

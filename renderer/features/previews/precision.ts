@@ -1,4 +1,7 @@
-/** Says how precise a column's values are. People read "7 decimal places" more easily than a step with six zeros. */
+/**
+ * Describes the precision of a column's values in the user's language.
+ * Where possible, the text counts decimal places, because "7 decimal places" is easier to read than "0.0000001".
+ */
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDecimal } from '../../model/figures.ts';
 

@@ -1,4 +1,7 @@
-/** Lets the owner choose the preview of an offer. Shows what it reveals, alone and together with earlier previews of the same readings. */
+/**
+ * Lets an owner choose how much of the data a buyer can preview before paying. The owner sees exactly what the buyer would see.
+ * If the same readings were previewed before, a warning also shows what all those previews reveal together.
+ */
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { type PreviewLevel, previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { ResponseOf } from '../../../core/operations/table.ts';
@@ -50,6 +53,7 @@ function Planned(asked: { readonly datasetId: string; readonly cut: CutChoice; r
   );
 }
 
+/** Lists the earlier previews of the same readings, and shows what a buyer could learn by combining them with this one. */
 export function Together({ together }: { readonly together: NonNullable<ResponseOf<'offer.planPreview'>['together']> }) {
   const t = useTexts('previews');
   const { earlier, leftOut, preview } = together;

@@ -1,4 +1,8 @@
-/** Shows all that a preview holds. The owner and the buyer see the same component. */
+/**
+ * Renders a preview, which is what a buyer can see of a dataset before paying: its size, its columns, charts and perhaps sample rows.
+ * The charts are made of runs, and each run summarizes consecutive rows by their minimum, mean and maximum.
+ * The owner and the buyer see the same component.
+ */
 import { useMemo, useState } from 'react';
 import type { PreviewView } from '../../../core/operations/previews.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -11,7 +15,7 @@ import { usePrecisionText } from './precision.ts';
 
 type Column = PreviewView['columns'][number];
 
-/** Returns the Unix milliseconds of a preview's time, or null if it is missing or beyond the calendar. */
+/** Parses a time from a preview to Unix milliseconds. Returns null if the time is missing or is not a valid date. */
 function msOf(time: string | null): number | null {
   const ms = time?.endsWith('Z') ? Date.parse(time) : Number.NaN;
   return Number.isNaN(ms) ? null : ms;
@@ -25,7 +29,10 @@ function isConstant(column: Column | undefined): boolean {
   return new Set(column?.runs?.flatMap(({ least, greatest }) => (least === null ? [] : [least, greatest]))).size <= 1;
 }
 
-/** Draws the least, mean and greatest value of each run. Runs stand at their first times, or at their first rows if a time is missing. */
+/**
+ * Draws the minimum, mean and maximum of each run.
+ * The x-axis shows the time at which each run begins, or row numbers if any run lacks a time.
+ */
 export function PreviewChart({ column, preview: { rows, last } }: { readonly column: Column; readonly preview: PreviewView }) {
   const t = useTexts('previews');
   const language = useLanguage();

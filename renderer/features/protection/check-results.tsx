@@ -1,4 +1,7 @@
-/** Shows the results of "Check now", and the values that were compared. */
+/**
+ * On the page that explains how a trade was protected, the button "Check now" verifies the trade's proof and data again.
+ * This component shows the results, with a table that compares the values on this computer with those on the chain.
+ */
 import { CircleCheck, CircleX } from 'lucide-react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { hasText, useLocalizedText, useTexts } from '../../app/texts.ts';

@@ -1,4 +1,7 @@
-/** Draws the parties of a trade, what each can see, and what passes between them. */
+/**
+ * The diagram on the page that explains how a trade was protected. It draws the parties (owner, smart contract, storage nodes, authorities
+ * and buyer), what each of them can see, and arrows for what they send to each other.
+ */
 import { Blocks, Factory, KeyRound, Server, UserRound } from 'lucide-react';
 import type { ProtectionView } from '../../../core/operations/protection.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';

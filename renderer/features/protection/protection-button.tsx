@@ -1,4 +1,7 @@
-/** A button that opens the protection of a trade in a dialog, for screens that have no room for it. */
+/**
+ * A button that opens a dialog which explains how a trade was protected, for example by encryption and proofs.
+ * It is for screens that have no room to show this explanation directly.
+ */
 import { ShieldCheck } from 'lucide-react';
 import { useState } from 'react';
 import type { TradeRef } from '../../../core/operations/protection.ts';
@@ -9,7 +12,7 @@ import { Protection } from './protection.tsx';
 interface ProtectionButtonProps {
   readonly trade: TradeRef;
   readonly size?: 'normal' | 'small';
-  /** Tells apart the buttons of several trades. */
+  /** A number for the label, if a screen has buttons for several trades. */
   readonly number?: number | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** Shows an owner or a buyer how one trade was protected: the parties, the steps and the limits. Core supplies the sentences. */
+/**
+ * Shows an owner or a buyer how one trade was protected: what each party could see, the steps from request to payment, and the limits of
+ * the protection. The user can verify the trade again, and save evidence. The explanatory sentences come from the backend.
+ */
 import { ShieldCheck } from 'lucide-react';
 import { useEffect } from 'react';
 import type { ProtectionView, TradeRef } from '../../../core/operations/protection.ts';
@@ -13,7 +16,10 @@ import { CheckResults } from './check-results.tsx';
 import { PartyDiagram } from './party-diagram.tsx';
 import { Steps } from './steps.tsx';
 
-/** No event announces a delegate's steps, or that the network is back. */
+/**
+ * The view is polled, because no event reports that the network is reachable again, or that the profile's delegate (its unattended
+ * background program) has advanced the trade.
+ */
 const REFRESH_MS = 15_000;
 
 export function Protection({ trade }: { readonly trade: TradeRef }) {
@@ -49,7 +55,9 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
   );
 }
 
-/** Ticks the last step of the sample's checklist once the user sees a paid trade of the sample. */
+/**
+ * New users follow a checklist with sample data, whose last step is to view this page for a paid trade. This hook marks that step as done.
+ */
 function useChecklistStep({ steps }: ProtectionView): void {
   const { hasSeenProtection } = useApp().settings;
   const isSample = useProfile()?.networkName === sampleNetworkName;

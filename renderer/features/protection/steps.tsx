@@ -1,4 +1,7 @@
-/** The timeline of a trade's steps. Each step opens to its details, and to the validators that signed its block. */
+/**
+ * The timeline on the page that explains how a trade was protected.
+ * The user can expand each step to see its details, and the validators that signed the block in which the step was recorded.
+ */
 import { Check, ChevronRight, Clock, EyeOff, Minus, X } from 'lucide-react';
 import { useState } from 'react';
 import type { ProtectionStep, ProtectionView } from '../../../core/operations/protection.ts';

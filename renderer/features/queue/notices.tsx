@@ -1,4 +1,7 @@
-/** Says on a detail page that its work is queued, or what holds it up. */
+/**
+ * Notices for the detail page of a dataset, request or offer whose work cannot finish right now. Work that needs an unreachable network is
+ * queued and sent later, and the user may be able to cancel it. An obstacle is the error that currently blocks the work.
+ */
 
 import { useMutation } from '@tanstack/react-query';
 import type { OfferView } from '../../../core/operations/offers.ts';
@@ -27,14 +30,17 @@ export function QueuedNotice({ subject, error, onCancelled }: QueuedProps) {
   );
 }
 
-/** A service can also be away or busy while the user is online. The user then needs the reason. */
+/**
+ * Explains when queued work will be sent.
+ * A service can be unreachable or busy even while the user is online, and in that case the text includes the reason.
+ */
 export function WhenSent({ error }: Pick<QueuedProps, 'error'>) {
   const t = useTexts('queue');
   const inWords = useLocalizedText();
   return useIsOffline() || error === null ? t('later') : t('retries', { reason: inWords(error.what) });
 }
 
-/** The result is a toast, because the entry and this button disappear. */
+/** Cancels a queued entry, or removes a failed one. The outcome is reported in a toast, because the entry and this button disappear. */
 export function CancelButton({ entry, onCancelled }: Pick<QueuedProps, 'onCancelled'> & { readonly entry: QueueEntryView }) {
   const t = useTexts('queue');
   const hasFailed = entry.state === 'failed';
@@ -53,7 +59,10 @@ export function CancelButton({ entry, onCancelled }: Pick<QueuedProps, 'onCancel
   );
 }
 
-/** Shows the error of background work. A temporary error is a warning, and offline it is not shown, because the banner explains it. */
+/**
+ * Shows the error that blocks background work. A temporary error appears as a warning.
+ * It is hidden while the app is offline, because the offline banner already explains it.
+ */
 export function Obstacle({ error }: { readonly error: ErrorView | null | undefined }) {
   if (error && transientErrors.includes(error.code)) return <TemporaryError error={error} />;
   return <ErrorPanel error={error} compact />;

@@ -1,4 +1,7 @@
-/** Lists the entries of the queue, each with its state and the step that the user can take. */
+/**
+ * Shows the queue: work that the user started while the network was unreachable, and that Vouchsafe sends later.
+ * Each entry has its state and, where possible, a button to cancel or open it.
+ */
 import type { QueueEntryView } from '../../../core/operations/queue.ts';
 import { shareRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';

@@ -1,4 +1,6 @@
-/** Loads the active profile's work that waits for the network. */
+/**
+ * React hooks for the active profile's queue: work that the user started while the network was unreachable, and that Vouchsafe sends later.
+ */
 import type { QueueEntryView } from '../../../core/operations/queue.ts';
 import { useCall } from '../../api/client.ts';
 import { useTrader } from '../../app/trader.ts';
@@ -7,11 +9,15 @@ import { isOver, useShares } from '../shares/use-shares.ts';
 
 export const isSale = ({ kind }: QueueEntryView) => kind === 'share' || kind === 'listing';
 
-/** Leaves out a job that runs or has failed, because its task and its own screen show that. */
+/**
+ * Returns the queue entries to show. Shares and listings appear in every state.
+ * Other jobs appear only while they are queued, because their own screens show their progress or failure.
+ */
 export function useQueue(): { readonly entries: readonly QueueEntryView[]; readonly error: Error | null } {
   const enabled = useTrader() !== null;
   const { data = [], error } = useCall('queue.list', {}, { enabled });
-  // A sent share can end with its dataset or feed, and then needs no invitation.
+  // A share that was sent stays in the queue so that the user saves its invitation.
+  // Hide it if it has already ended, for example together with its dataset or feed.
   const ended = useShares().all.filter(isOver);
   const current = data.filter(({ share }) => !ended.some(({ shareId }) => shareId === share?.shareId));
   return { entries: enabled ? current.filter((entry) => entry.state === 'queued' || isSale(entry)) : [], error };

@@ -1,4 +1,7 @@
-/** Converts a request's lower and upper bounds to the unit of a dataset column. */
+/**
+ * Finds the range of values that a buyer's request asks of a column, and converts it to the unit of the dataset's column.
+ * Charts draw this range behind the readings.
+ */
 
 import { unitInSi } from '../../../core/dataset/table/units.ts';
 import type { ColumnView } from '../../../core/operations/datasets.ts';

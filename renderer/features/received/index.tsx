@@ -1,4 +1,7 @@
-/** The screen "Purchases": all data that a buyer has or waits for, whichever way it was bought. */
+/**
+ * The "Purchases" screen, which lists all data that a buyer has received or is waiting for. The route selects the detail pane: a received
+ * dataset, an order from the catalogue, a subscription to a machine's readings, or a fleet, which collects many machines in one table.
+ */
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -17,7 +20,7 @@ import { PurchaseList } from './purchase-list.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 import { receivedName } from './received-name.ts';
 
-/** A period ends without an event. */
+/** Subscriptions are polled, because no event reports that a delivery period has ended. */
 const REFRESH_MS = 15_000;
 
 /** Routes: `/received/:offerId?/:tab?`, `/received/order/:requestId`, `/received/fleet/:name` and `/subscriptions/:subscriptionId?`. */
@@ -30,7 +33,10 @@ export default function Purchases() {
   return <SplitView list={<PurchaseList />} detail={detail} detailLabel={label} onClose={close} />;
 }
 
-/** Finds the route's subscription in the lists. That of a fleet's machine is in none, and is loaded alone. */
+/**
+ * Finds the subscription that the route names.
+ * The lists omit subscriptions to a fleet's machines, so one that is not listed is loaded separately.
+ */
 function useSubscription() {
   const subscriptionId = useRoute('/subscriptions/:id')[1]?.id;
   const isSought = (each: { readonly subscriptionId: string }) => each.subscriptionId === subscriptionId;
@@ -56,7 +62,7 @@ function useDetail(
   if (received) return { label: receivedName(received), detail: <ReceivedDetail key={offerId} received={received} onClose={onClose} /> };
   if (requestId) return { label: t('kind.order'), detail: <OrderDetail key={requestId} requestId={requestId} onClose={onClose} /> };
   if (offerId && tab === 'protection' && sought.isSuccess) {
-    // The records of a trade outlast its data.
+    // The data is not on this computer, perhaps because it was deleted. The trade's records remain, so its protection can still be shown.
     const title = ofProtection('tab');
     const detail = (
       <DetailPane wide title={title} onClose={onClose}>

@@ -1,7 +1,13 @@
-/** Pages through three lists as one. Only the middle list can be long, so only that one is fetched page by page. */
+/**
+ * Paginates three lists (`head`, `middle` and `tail`) as if they were one, for the table of a buyer's purchases.
+ * Only the middle list can be long, so only that list is fetched page by page.
+ */
 import type { Page } from '../../../core/operations/page.ts';
 
-/** `middle` has at most `limit` items, and begins at `offset - head.length`, or at 0. */
+/**
+ * Returns the page at `offset` of the combined list.
+ * The caller must have fetched `middle` with the same `limit`, starting at `max(0, offset - head.length)`.
+ */
 export function joinedPage<Row>(head: readonly Row[], middle: Page<Row>, tail: readonly Row[], offset: number, limit: number): Page<Row> {
   const beforeTail = head.length + middle.total;
   const items = [...head.slice(offset), ...middle.items, ...tail.slice(Math.max(0, offset - beforeTail))];

@@ -1,4 +1,7 @@
-/** Lists a buyer's open orders, fleets, subscriptions and datasets. Orders that have ended without data come last. */
+/**
+ * The table of the "Purchases" screen. It lists a buyer's open orders, fleets (many machines in one table), subscriptions and received
+ * datasets, in that order. Orders that have ended without data come last.
+ */
 import { Factory, PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';

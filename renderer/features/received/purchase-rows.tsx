@@ -1,4 +1,7 @@
-/** Describes fleets, subscriptions, orders and received datasets in the same columns. */
+/**
+ * The table of a buyer's purchases mixes four kinds of entries: fleets of machines, subscriptions, orders from the catalogue, and received
+ * datasets. This file converts each kind to a common row.
+ */
 import type { ReactNode } from 'react';
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { OrderView } from '../../../core/operations/listings.ts';
@@ -66,5 +69,5 @@ export function usePurchaseRows() {
   };
 }
 
-/** The keys in states.json. */
+/** Maps an order's state to the key of its label in states.json. */
 const orderStates = { waiting: 'waiting', buying: 'buying', refunded: 'refunded', lapsed: 'expired', cancelled: 'cancelled' };

@@ -1,4 +1,7 @@
-/** The detail pane of a received file: its readings, protection and origin. The buyer can save the file and release the payment. */
+/**
+ * The detail pane of a dataset that a buyer has received. Its tabs show the readings, how the trade was protected, and where the data came
+ * from. The buyer can save the data and release the payment.
+ */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';

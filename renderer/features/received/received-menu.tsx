@@ -1,4 +1,7 @@
-/** The menu of received data, with the question before it is deleted. */
+/**
+ * The menu with which a buyer deletes received data from this computer.
+ * Deleting needs a confirmation, and is possible only after the trade has ended.
+ */
 import { Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';

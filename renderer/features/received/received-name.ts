@@ -1,4 +1,4 @@
-/** Names received data. */
+/** Chooses the display name of a dataset that a buyer has received. */
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 
 const COLUMNS_IN_NAME = 3;

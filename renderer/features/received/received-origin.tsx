@@ -1,4 +1,7 @@
-/** Shows where received data came from. Also shows the proved conditions and the terms of use. */
+/**
+ * Shows a buyer where received data came from: the owner, the request, the price, the proved conditions and the terms of use.
+ * It also provides the warnings that appear above the data.
+ */
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -24,7 +27,10 @@ import { useRequestTitle } from '../my-requests/request-words.ts';
 import { useConfirmation } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 
-/** A notice above the table has at most this many lines about columns. The tab of the origin and the saved note have all lines. */
+/**
+ * The maximum number of remarks on columns in a notice above the data.
+ * The tab about the data's origin, and the note that is saved with the data, contain all remarks.
+ */
 export const LINES_MAX = 5;
 
 /** Warns if the delivered data differs from what the offer stated, or may not mean what was requested. */
@@ -56,7 +62,7 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
   const confirmationOf = useConfirmation();
   const titleOf = useRequestTitle();
   const { data: origin, error } = useCall('market.origin', { offerId: received.offerId });
-  // The offer only gives the day of the rate. If it cannot be read, the price is shown in coins alone.
+  // The offer is needed only for the date of the currency rate. If it cannot be loaded, the price is shown in coins alone.
   const { data: offer } = useCall('offer.get', { offerId: received.offerId, side: 'consumer' });
   const owner = {
     label: ofCatalogue('recordedBy'),

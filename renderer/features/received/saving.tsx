@@ -106,7 +106,7 @@ export function useSavingAll(
 
 function useNote(words: RequirementWordsView | null | undefined) {
   const conditions = useConditionsText();
-  // The window isolates right-to-left names with invisible characters, which a saved note must not have.
+  // The UI wraps right-to-left names in invisible Unicode isolate characters. Remove them, because they do not belong in a saved note.
   return { language: useLanguage(), conditions: words ? conditions(words).replaceAll(/[\u2068\u2069]/g, '') : '' };
 }
 
@@ -121,7 +121,10 @@ export function useFormatItems() {
     }));
 }
 
-/** `save` wraps a run of one of the tasks. `result` then shows the saved file with its notes. */
+/**
+ * Tracks the file that was saved last. `save` builds a click handler that resets `tasks` and runs the given function.
+ * `result` then shows the saved file with its notes.
+ */
 function useSaved(tasks: readonly { reset(): void }[], notes: readonly LocalizedText[] = []) {
   const t = useTexts('received');
   const showing = useAction('file.show');

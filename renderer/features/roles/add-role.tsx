@@ -1,4 +1,7 @@
-/** Asks for a role that the profile lacks, and shows how far the request has got. */
+/**
+ * A member can have the role of owner, of buyer, or both.
+ * These components let a member ask the network's operators for the role that it lacks, and show the state of that request.
+ */
 import { UserPlus } from 'lucide-react';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall, useTask } from '../../api/client.ts';
@@ -41,7 +44,7 @@ function useRoleRequest(wanted: RoleName) {
   };
 }
 
-/** Stands in for a screen that needs the role. */
+/** Shown instead of a screen that needs a role which the profile lacks. */
 export function MissingRole({ wanted }: RoleProps) {
   const { title, text, details, button } = useRoleRequest(wanted);
   const action = (

@@ -1,4 +1,7 @@
-/** The further role that a member has asked for, and the operator's decision about it. */
+/**
+ * The card on which a network's operator approves or refuses a member's request for a second role, for example an owner who also wants to
+ * buy.
+ */
 import { useState } from 'react';
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import { call, useAction } from '../../api/client.ts';

@@ -1,4 +1,4 @@
-/** The profile's roles in the settings. */
+/** The settings row that shows the profile's roles (owner, buyer or both), and lets the user ask for the missing one. */
 import { useState } from 'react';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import { type RoleName, roleName } from '../../../core/operations/shapes.ts';

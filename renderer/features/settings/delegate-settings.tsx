@@ -1,4 +1,8 @@
-/** The coins that the profile has set aside for feeds and subscriptions, here and on other computers. */
+/**
+ * The settings for a profile's delegates. A delegate sells feeds and buys subscriptions unattended, with its own pseudonym and with coins
+ * that the profile sets aside for it. It runs on this computer or on another one, a gateway. The user can see each delegate's balance, top
+ * it up, end the delegate, or add a gateway.
+ */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { DelegateView } from '../../../core/operations/delegates.ts';
@@ -38,7 +42,7 @@ export function DelegateSettings({ canAdd }: { readonly canAdd: boolean }) {
   );
 }
 
-/** The delegate on this computer has ended. Its data stays readable until the user starts again. */
+/** The row for this computer's delegate after it has ended. Its data stays readable until the user replaces it with a new delegate. */
 function EndedRow() {
   const t = useTexts('settings');
   const queries = useQueryClient();

@@ -1,4 +1,7 @@
-/** The limit for transaction fees. A network with its own chain charges no fees, and shows no limit. */
+/**
+ * The setting that limits the transaction fees which a member pays.
+ * It appears only if the network uses an external blockchain that charges fees. A network's own chain is free.
+ */
 import { type SubmitEvent, useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

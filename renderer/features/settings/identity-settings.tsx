@@ -1,4 +1,7 @@
-/** The identity settings: membership application, enrolment, pseudonyms and their balances. */
+/**
+ * The settings section for the profile's membership in its network. A member applies to the operator, and after approval enrols (registers)
+ * the pseudonyms under which it trades. The section shows the state of the application, and each pseudonym with its balance and expiry.
+ */
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { visibleText } from '../../../core/base/visible-text.ts';

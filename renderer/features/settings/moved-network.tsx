@@ -1,4 +1,7 @@
-/** Takes a new network file or an invitation, for a network whose old address does not answer. */
+/**
+ * Lets a member reconnect to a network that has moved and cannot be reached at its old address.
+ * The user supplies a new network file, which lists the network's addresses, or an invitation.
+ */
 
 import { useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -44,7 +47,10 @@ export function MovedNetwork() {
   );
 }
 
-/** The delegate has a home of its own. Each home verifies the file by itself, so a stopped delegate does not hold up the profile. */
+/**
+ * Passes the file to the profile and to its delegate, which works unattended from a home of its own.
+ * Both calls run independently, so the profile is updated even if the delegate is stopped. Rejects if either call fails.
+ */
 async function giveToEachHome({ token: file }: FileView, hasDelegate: boolean): Promise<ResponseOf<'network.useFile'>> {
   const own = call('network.useFile', { file });
   const delegated = hasDelegate ? call('network.useFile', { file, ofDelegate: true }) : undefined;

@@ -1,4 +1,7 @@
-/** The button and the dialog in which the operator writes the addresses and its own text for statements. */
+/**
+ * The button and dialog in which a network's operator edits the letterhead of the monthly statements for members: the operator's postal
+ * address, a member's postal address, and a closing text.
+ */
 import { PenLine } from 'lucide-react';
 import { useState } from 'react';
 import { addressLengthMax, closingLengthMax, type Letterhead, type SettlementLineView } from '../../../core/operations/statements.ts';

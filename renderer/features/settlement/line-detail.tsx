@@ -41,7 +41,8 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
   const translate = useLocalizedText();
   const debtOf = useDebt();
   const undoing = useAction('ownNetwork.markPaid');
-  // The dialog keeps the line as it was when the dialog opened. A trade that ends meanwhile stays unpaid.
+  // The dialog works on a copy of the member's amounts from when it opened.
+  // So a trade that ends while the dialog is open is not marked as paid.
   const [asked, setAsked] = useState<SettlementLineView | null>(null);
   const [isUndoing, setUndoing] = useState(false);
   const { applicationId, name, markedAtMs, money, isSettled } = line;
@@ -123,7 +124,7 @@ function MarkDialog({ networkId, month: { month, currency, isOver }, line, onClo
   );
 }
 
-/** Says what is still open, or what was paid if nothing is. */
+/** Shows the amount that the member still owes or is owed. Once the month is settled, shows the amount that was paid. */
 export function Result({ line, currency }: { readonly line: SettlementLineView; readonly currency: string | null }) {
   const t = useTexts('settlement');
   const which = line.isSettled ? 'paid' : 'open';

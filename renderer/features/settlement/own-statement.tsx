@@ -1,4 +1,7 @@
-/** The button and the dialog in which a member sees and saves its own monthly statement. */
+/**
+ * The button and dialog in which a member views and saves its monthly statement.
+ * The statement shows what the member has bought and sold, and the amount to settle in real money outside Vouchsafe.
+ */
 import { ReceiptText } from 'lucide-react';
 import { useState } from 'react';
 import { ownSheet } from '../../../core/operations/statement-sheets.ts';

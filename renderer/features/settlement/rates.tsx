@@ -1,4 +1,7 @@
-/** The button and the dialog in which the operator sets what a coin is worth. */
+/**
+ * The button and dialog in which an operator sets what the network's coin is worth in a real currency. Each rate applies from a given day,
+ * and the monthly statements use these rates. The dialog also lists the existing rates, which can be removed.
+ */
 import { Banknote, Trash2 } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
@@ -59,7 +62,10 @@ export function RatesButton({ networkId }: { readonly networkId: string }) {
   );
 }
 
-/** Returns a function that changes a rate, and says whether the change is in force or waits for other companies. */
+/**
+ * Returns a function that changes a rate.
+ * A toast then says whether the change has taken effect, or still needs the approval of the other companies that run the network.
+ */
 function useRateChange(networkId: string): (change: RateChange) => Promise<void> {
   const t = useTexts('settlement');
   return (change) =>
@@ -108,7 +114,7 @@ function History({ networkId, rates }: RatesProps & { readonly rates: Rates }) {
   );
 }
 
-/** Reads a day in UTC. A time of day is refused, because a rate applies to whole days. */
+/** Parses a typed date as a day in UTC. Returns null if it is invalid or includes a time of day, because a rate applies to whole days. */
 function dayIn(typed: string): string | null {
   const read = readTime(typed);
   return read.ok && read.value.isDay ? (dayText.safeParse(read.value.written).data ?? null) : null;

@@ -1,4 +1,7 @@
-/** Shows the sums of a statement in coins and money, for the operator and for members. */
+/**
+ * Shows the totals of a monthly statement, on the operator's and on the members' screens. Each total is given in the network's coins (as
+ * wei, their smallest unit) and, if the operator has set a rate, as `money` in a real currency.
+ */
 
 import { roundedCoins } from '../../../core/base/coins.ts';
 import type { OwnMonth, SettlementLineView } from '../../../core/operations/statements.ts';
@@ -18,8 +21,8 @@ export function Sum({ wei, money, currency, stacked = false }: SumProps & { read
 }
 
 /**
- * Returns a function that says who pays how much. Money decides if it is known.
- * When the rate changes within a month, the sum in money and the sum in coins can have different signs.
+ * Returns a function that says whether a member pays or receives a sum, and formats the amount.
+ * If the rate changes within a month, the sums in currency and in coins can have different signs. The sum in currency then decides.
  */
 export function useDebt(): (sum: SumProps) => { readonly side: 'pays' | 'gets' | 'even'; readonly amount: string } {
   const t = useTexts('ui');

@@ -1,4 +1,7 @@
-/** What owner and partner both read about a share. */
+/**
+ * The badges, notices and texts that both sides of a share use. In a share, an owner gives data to one invited partner.
+ * The owner sees it as a `ShareView`, which has the field `with`, and the partner sees it as an `InvitationView`.
+ */
 import { shownObstacle } from '../../../core/operations/share-obstacle.ts';
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
 import { shareRoute } from '../../app/places.ts';
@@ -11,7 +14,10 @@ export type AnyShare = ShareView | InvitationView;
 
 export const routeOfShare = (share: AnyShare) => shareRoute(share.shareId, 'with' in share ? 'owner' : 'consumer');
 
-/** Names a share, and the home that has it, in a call. */
+/**
+ * Returns the arguments that identify a share in a backend call: its id, and whether it is stored with the profile's delegate, which works
+ * unattended.
+ */
 export const refOf = ({ shareId, inDelegate }: AnyShare) => ({ shareId, inDelegate });
 
 const tones: Partial<Record<AnyShare['state'], Tone>> = {
@@ -22,7 +28,7 @@ const tones: Partial<Record<AnyShare['state'], Tone>> = {
   'needs-consent': 'warning',
 };
 
-/** Green needs a delivery that has arrived. A confirmation alone is not enough. */
+/** Shows the state of a share. The badge is green only once data has arrived, and not as soon as the partner is confirmed. */
 export function ShareBadge({ share: { state, obstacle, delivery } }: { readonly share: AnyShare }) {
   const t = useTexts('shares');
   if (delivery?.state === 'blocked') return <Badge tone="warning">{t('state.blocked')}</Badge>;
@@ -45,6 +51,7 @@ export function DeliveryNotice({ share }: { readonly share: AnyShare }) {
   );
 }
 
+/** Returns functions that format a share's price, its time range and the name of the other party. */
 export function useShareWords() {
   const t = useTexts('shares');
   const language = useLanguage();
@@ -58,7 +65,10 @@ export function useShareWords() {
       if (from === null) return t(until === null ? 'time.all' : 'time.until', { until });
       return t(until === null ? 'time.from' : 'time.between', { from, until });
     },
-    /** Names the other side. A restore from the recovery phrase loses the owner's name for the partner. */
+    /**
+     * Returns the name of the other party.
+     * The name that the owner typed for its partner is lost in a restore from the recovery phrase, so there is a fallback.
+     */
     party: (share: AnyShare): string => {
       if (!('with' in share)) return nameOf(share.owner.address, 'owner');
       return share.with || (share.partner === null ? t('partner') : nameOf(share.partner.address));

@@ -1,4 +1,7 @@
-/** The screen "Shares": what the profile shares with partners, and what others share with it. */
+/**
+ * The "Shares" screen. It lists three kinds of entries: shares, in which this profile gives data to one partner; invitations, through which
+ * it receives data from others; and supplies, in which it sends its machines' readings to their maker's fleet.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
@@ -47,7 +50,8 @@ export default function Shares() {
   );
   const opening = useMutation({ mutationFn: openInvitation });
   const all = [...supplies.all, ...invitations.all, ...shares.all.filter((share) => !supplyOfShare(supplies.all, share))];
-  // A notification can lead to the invitation of a fleet's machine, which has no row.
+  // The list omits invitations for the machines of a fleet, but a notification can link to one.
+  // So the invitation in the route is loaded separately.
   const sought = useInvitation(useRoute('/shares/received/:id')[1]?.id ?? '');
   const fleet = textOfPart(useRoute('/shares/fleet/:supply')[1]?.supply);
   const own = shares.all.find((share) => routeOfShare(share) === path);

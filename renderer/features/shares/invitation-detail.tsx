@@ -1,4 +1,7 @@
-/** A share as its partner sees it: the next step, and then the readings. */
+/**
+ * The detail pane of a share, as the invited partner who receives the data sees it. It shows the partner's next step, such as joining the
+ * network, agreeing to the price and terms, or telling the owner a code by phone. Once data has arrived, it shows the readings.
+ */
 import { Pencil } from 'lucide-react';
 import { useState } from 'react';
 import type { InvitationView } from '../../../core/operations/shares.ts';
@@ -39,7 +42,7 @@ interface Shown {
   readonly invitation: InvitationView;
 }
 
-/** Returns what has arrived, and its page under Purchases. */
+/** Returns the viewer's subject for the received data, and its route on the "Purchases" screen. Returns null if nothing has arrived. */
 function receivedOf({ delivered, offerId, subscriptionId }: InvitationView) {
   if (delivered === 0) return null;
   if (subscriptionId !== null)
@@ -90,7 +93,8 @@ export function InvitationFacts({ invitation }: Shown) {
   const words = useShareWords();
   const seal = useSealFacts();
   const { owner, terms, code, sealed, isConfirmed, isVouched, state } = invitation;
-  // Somebody who has replaced the invitation needs no call. So the true owner may still ask for the code.
+  // Keep showing the code after the confirmation.
+  // An attacker who swapped the invitation could confirm without a phone call, so the real owner may still call and ask for the code.
   const keepsCode = code !== null && sealed && isConfirmed && !isVouched && state !== 'ended';
   return (
     <KeyValueList
@@ -214,7 +218,7 @@ function Consent({ invitation }: Shown) {
   );
 }
 
-/** Points to a later price, which needs the partner's consent. */
+/** Shows a notice if the owner has set a new price, which needs the partner's consent. */
 function NewVersion({ invitation: { subscriptionId, listingId } }: Shown) {
   const t = useTexts('subscriptions');
   const subscription = useCall('subscription.list', { listingId }).data?.find((each) => each.subscriptionId === subscriptionId);

@@ -1,4 +1,7 @@
-/** Asks whether to accept the invitation that the user has opened. Nothing is sent before that. */
+/**
+ * The dialog that appears when the user opens an invitation file, with which an owner offers to share data.
+ * It shows the sender, the price and who can read the data. Nothing is sent to the network until the user accepts.
+ */
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -14,7 +17,7 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareWords } from './facts.tsx';
 import { InvitedSeal } from './readers.tsx';
 
-/** The mutation takes a profile, and returns the route of the accepted share or fleet. */
+/** Returns a mutation that accepts the invitation for a given profile. It resolves to the route of the accepted share or fleet. */
 export function useAccepting(invitation: NetworkInvitationView | FleetInvitationView) {
   const queries = useQueryClient();
   return useMutation({
@@ -30,7 +33,10 @@ export function useAccepting(invitation: NetworkInvitationView | FleetInvitation
   });
 }
 
-/** Chooses one of the profiles in the invitation's network. `member` is undefined if there is none. */
+/**
+ * Lets the user choose which profile accepts the invitation.
+ * Only profiles in the invitation's network qualify, and `member` is undefined if there is none.
+ */
 export function useMemberChoice(invitation: NetworkInvitationView) {
   const t = useTexts('shares');
   const { profiles, activeProfile } = useApp();

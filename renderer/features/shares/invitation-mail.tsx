@@ -1,4 +1,7 @@
-/** The saved invitation of a share, and the mail that goes with it. */
+/**
+ * Lets an owner save the invitation file for a share, which gives data to one partner.
+ * After saving, it shows where the file is, and a ready-made e-mail text to send with it.
+ */
 
 import { skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Check, Copy, FileDown, FolderOpen } from 'lucide-react';
@@ -17,7 +20,10 @@ type Saved = NonNullable<ResponseOf<'share.save'>>;
 
 const keyOf = ({ shareId }: ShareView) => ['saved invitation', shareId];
 
-/** Keeps the path and the mail in the window's cache, which the lock clears. */
+/**
+ * Returns a function that remembers a saved invitation's path and e-mail text.
+ * They are kept in the query cache, which is cleared when the app locks.
+ */
 export function useRememberSaved(): (saved: Saved) => Promise<void> {
   const queries = useQueryClient();
   return async (saved) => {

@@ -1,4 +1,7 @@
-/** Shows who can read a share, and the limits of its seal. */
+/**
+ * Shows who can read the data that an owner shares with a partner. A sealed share is encrypted for these two only, whereas the network's
+ * operator can read an unsealed share. For a sealed share, the components also list what sealing does not protect.
+ */
 import { Lock, LockKeyhole, LockOpen } from 'lucide-react';
 import { limitsOfSealing, type ShareReadersView } from '../../../core/operations/shares.ts';
 import type { ClaimedSeal } from '../../../electron/ipc-contract.ts';
@@ -16,7 +19,10 @@ interface WithReaders {
 
 const icons = { partners: LockKeyhole, unconfirmed: Lock, vouched: Lock, operator: LockOpen } as const;
 
-/** Only the level `partners` stands out, because only the code earns it. Without a text, it shows a short label for lists. */
+/**
+ * Shows who can read a share, with a lock icon. Only the level `partners` is highlighted, because only there has the partner been confirmed
+ * with its code. Without `text`, shows a short label for lists.
+ */
 export function Readers({ level, text }: { readonly level: Level; readonly text?: ShareReadersView['text'] }) {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
@@ -42,13 +48,13 @@ function Limits() {
 export function useSealFacts() {
   const t = useTexts('shares');
   return {
-    /** For a dialog in which somebody agrees to a share. */
+    /** The row for a dialog in which the user creates or accepts a share. */
     readers: ({ readers }: WithReaders): KeyValue => ({
       label: t('readers'),
       value: <Readers {...readers} />,
       ...(readers.level === 'unconfirmed' && { help: t('readers.help') }),
     }),
-    /** For the page of a share, where the limits are folded away. */
+    /** The row for a share's detail page, with the limits of sealing in a collapsed section. */
     folded: ({ readers }: WithReaders): KeyValue => ({ label: t('readers'), value: <FoldedReaders readers={readers} /> }),
   };
 }
@@ -61,7 +67,7 @@ interface InvitedProps {
   readonly stop?: string;
 }
 
-/** What an invitation says about its seal, for the step in which the partner accepts it. */
+/** Shows the partner, before accepting an invitation, who can read the data according to that invitation. */
 export function InvitedSeal({ share, facts = [], stop }: InvitedProps) {
   const t = useTexts('shares');
   const seal = useSealFacts();

@@ -1,11 +1,11 @@
-/** The field for the name that an invitation gives as its sender. */
+/** The form field in which the user enters the sender's name for an invitation file. It is prefilled with the user's own name. */
 import { type ReactNode, useState } from 'react';
 import { INVITEE_LENGTH_MAX } from '../../../core/sharing/admission.ts';
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';
 import { useSenderName } from './sender-name.ts';
 
-/** An empty field puts no name into the file. */
+/** Returns the field and its value. `from` is undefined if the field is empty, and the invitation then names no sender. */
 export function useSenderField(): { readonly field: ReactNode; readonly from: string | undefined } {
   const t = useTexts('shares');
   const suggested = useSenderName();

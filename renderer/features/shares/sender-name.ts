@@ -1,7 +1,7 @@
-/** The name that an invitation suggests for its sender. */
+/** Provides the default for the sender's name when the user creates an invitation file. */
 import { useCall } from '../../api/client.ts';
 
-/** Returns the name under which the member applied. It is empty while loading, and if the home has not stored it. */
+/** Returns the name under which the member applied to the network. Returns an empty string while loading, or if that name is not stored. */
 export function useSenderName(): string {
   return useCall('person.me', {}).data?.appliedName ?? '';
 }

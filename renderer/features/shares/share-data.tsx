@@ -1,4 +1,7 @@
-/** Home's way into a share: it leads to the data that the owner wants to share. */
+/**
+ * The button on the Home screen with which an owner starts to share data with a partner. Its menu leads to a new file, an existing dataset,
+ * or a feed of machine readings. An owner who has no data yet goes straight to the file import.
+ */
 import { Activity, Database, FileUp, Share2 } from 'lucide-react';
 import { useLocation } from 'wouter';
 import { useCall } from '../../api/client.ts';

@@ -1,4 +1,8 @@
-/** A share as its owner sees it: the invitation, the confirmation, the attempts of others, and the end. */
+/**
+ * The detail pane of a share, as its owner sees it. A share gives data to one partner: the owner sends an invitation file, and then
+ * confirms the partner by entering a code that the partner reads out on the phone. The pane guides the owner through these steps, lists who
+ * has tried to use the invitation, and lets the owner end the share.
+ */
 import { type SubmitEvent, useState } from 'react';
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
@@ -116,7 +120,7 @@ function PausedFeed({ share }: Shown) {
   );
 }
 
-/** Both codes of the one phone call. */
+/** The section for the phone call with the partner. The owner reads out the network's code, and enters the partner's code. */
 function Call({ share, confirming }: Confirming) {
   const t = useTexts('shares');
   const name = useShareWords().party(share);
@@ -130,7 +134,10 @@ function Call({ share, confirming }: Confirming) {
   );
 }
 
-/** The partner compares the code with its file, which can be older than the network file. */
+/**
+ * Shows the network's code, which the partner compares with its invitation.
+ * The code may have changed since then, so the codes of the saved invitations take priority over the current one.
+ */
 function NetworkCode({ share: { shareId } }: Shown) {
   const t = useTexts('shares');
   const saved = useCall('share.networkCodes', { shareId });
@@ -180,12 +187,16 @@ function CodeForm({ share, confirming }: Confirming) {
   );
 }
 
+/**
+ * Lists the members who have tried to use the invitation.
+ * The owner can choose one with a confirmed company name as the partner, without a code.
+ */
 function Attempts({ share, confirming, needsPartner }: Confirming & { readonly needsPartner: boolean }) {
   const t = useTexts('shares');
   const [vouchedFor, setVouchedFor] = useState<string | null>(null);
   const confirmName = (name: string) => (share.sealed ? setVouchedFor(name) : confirming.start({ ...refOf(share), name }));
   const key = needsPartner ? 'asking' : 'attempts';
-  // The stored names can be ten minutes old, and a newcomer gets its name just before it asks.
+  // Refresh the confirmed names. Cached names can be ten minutes old, and a new member gets its name just before it uses the invitation.
   const addresses = share.attempts.filter(({ name, canBeConfirmed }) => canBeConfirmed && name === null).map(({ address }) => address);
   const fresh = useCall('person.confirmed', { addresses, refresh: true }, { enabled: needsPartner && addresses.length > 0 }).data;
   const attempts = share.attempts.map((attempt) => ({

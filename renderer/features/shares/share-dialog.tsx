@@ -1,4 +1,8 @@
-/** The dialog that shares a dataset, feed or source, or a view of one. It shows what the partner gets, and what others can see. */
+/**
+ * The dialog in which an owner shares data with one partner, and saves the invitation file. The data is a dataset, a source (a machine's
+ * connection) or a feed (readings delivered period by period), or a selection from one of them. While the owner edits, the backend computes
+ * a plan, which says what the partner gets and what others can see. A free share is sealed by default, so only the two sides can read it.
+ */
 
 import { Share2 } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -53,7 +57,7 @@ import { isOver, useShares } from './use-shares.ts';
 const COLUMNS_SHOWN = 12;
 
 interface Opened {
-  /** The time of the view that is shared. */
+  /** The time range to prefill, if the owner shares a selection from the chart. */
   readonly range?: Range | undefined;
   readonly onClose: () => void;
 }
@@ -109,7 +113,7 @@ export function ShareFeed({ name, ...opened }: Opened & { readonly name: string 
 
 interface SourceProps extends Opened {
   readonly name: string;
-  /** The series of a view, and the rhythm of its feed. */
+  /** The series to preselect. `rhythm` prefills the length of a delivery period and the interval between rows. */
   readonly columns?: readonly ColumnDraft[];
   readonly rhythm?: Pick<ShareChoice, 'periodSeconds' | 'every'>;
 }
@@ -140,7 +144,7 @@ interface DialogProps extends Opened {
   readonly subject: ShareChoice;
   /** Null for data without times. */
   readonly zone: Zone | null;
-  /** The question whether the share delivers while the app is locked. */
+  /** The form field that asks whether to keep delivering while the app is locked, and the means to apply the user's choice. */
   readonly keep: { readonly field: ReactNode; readonly consent?: Pick<ShareChoice, 'inDelegate'>; save?(): void };
   /** Further options. */
   readonly children?: ReactNode;
@@ -247,7 +251,10 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   );
 }
 
-/** The owner shares only the `planned` choice, whose plan is on the screen. */
+/**
+ * Loads the plan for the owner's choice.
+ * `planned` is null until the plan on the screen matches the current choice, so the owner cannot share something other than what is shown.
+ */
 function usePlan(choice: ShareChoice | null) {
   const settled = useSettled(choice);
   const { data, error, isSuccess, isPlaceholderData } = useCall('share.plan', settled ?? {}, {
@@ -258,7 +265,10 @@ function usePlan(choice: ShareChoice | null) {
   return { plan: data, error, planned: isCurrent ? choice : null };
 }
 
-/** Asks for consent to a sealed share's public conditions. The consent holds only for the columns that the owner has read. */
+/**
+ * Asks the owner to agree that the conditions on the data become public, although the share is sealed.
+ * The consent is tied to the text that was shown, so a change of the columns clears it.
+ */
 function useConditionsConsent(plan: SharePlanView | undefined) {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
@@ -274,7 +284,10 @@ function useConditionsConsent(plan: SharePlanView | undefined) {
   return { field, isMissing: !isAgreed, consent: { publicConditions: isAgreed } };
 }
 
-/** A new share with narrower limits looks like a correction. All feeds count, because several can have the same series. */
+/**
+ * Warns if this partner already has a share of the same data, because the owner might think that a new, narrower share replaces it.
+ * For feeds, all of the partner's feeds are listed, because several can contain the same series.
+ */
 function EarlierShares({ partner, datasetId }: { readonly partner: string; readonly datasetId: string | null }) {
   const t = useTexts('shares');
   const words = useShareWords();
@@ -290,6 +303,7 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
   );
 }
 
+/** Warns if the network has no public address, so the partner may be unable to reach it. */
 export function AddressWarning() {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
@@ -305,7 +319,10 @@ export function AddressWarning() {
   );
 }
 
-/** Asks only in the app that runs the network. Both people of the sample are members already. */
+/**
+ * Returns the checkbox that lets the invitation also admit its recipient to the network.
+ * It appears only if this app hosts the network, and not in the sample network, whose two users are already members.
+ */
 export function useAdmission(area: 'shares' | 'customers'): { readonly field: ReactNode; readonly isWanted: boolean } {
   const t = useTexts(area);
   const profile = useProfile();

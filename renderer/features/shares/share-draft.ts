@@ -1,4 +1,7 @@
-/** The typed limits of a new share. An empty field sets no limit. */
+/**
+ * Prefills and parses the optional fields of the dialog that shares data with a partner: start time, end time and price.
+ * An empty field sets no limit.
+ */
 import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { ShareChoice } from '../../../core/operations/shares.ts';
 import { endOf, readBeginning, weiOf } from '../listings/typed.ts';
@@ -16,7 +19,7 @@ export function shareDraftOf(range: Range | undefined, zone: Zone | null, langua
   return { from: typedTime(range.from, zone, language), to: typedTime(range.to, zone, language), price: '' };
 }
 
-/** Returns null if a field is unclear, because leaving it out would share more than the owner means. */
+/** Parses the fields. Returns null if any field is invalid, because ignoring it would share more than the owner intends. */
 export function limitsOf(draft: ShareDraft, zone: Zone | null, language: string): Pick<ShareChoice, 'fromMs' | 'untilMs' | 'price'> | null {
   const price = draft.price.trim() === '' ? undefined : weiOf(draft.price, language);
   const start = zone === null || draft.from.trim() === '' ? undefined : readBeginning(draft.from, zone);

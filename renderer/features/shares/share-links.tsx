@@ -1,4 +1,4 @@
-/** Points from other screens to shares. */
+/** Small components with which other screens link to shares. A share is data that an owner gives to one invited partner. */
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -25,7 +25,7 @@ export function Partners({ of }: { readonly of: (share: ShareView) => boolean })
   );
 }
 
-/** Says on Home that shares wait for the user. */
+/** The notice on the Home screen about shares that need an action from the user. */
 export function ShareNotices() {
   const t = useTexts('shares');
   const due = useSharesDue();

@@ -1,4 +1,8 @@
-/** The profile's shares, invitations and supplied fleets, and those of them that wait for the user. */
+/**
+ * React hooks that load a profile's shares (data that it gives to a partner), invitations (data that it receives) and supplies (its
+ * machines' readings that go to their maker's fleet). Each entry is stored either in the profile's own home or in that of its delegate,
+ * which works unattended, so the hooks merge both lists. They also find the entries that need an action from the user.
+ */
 
 import { useQuery } from '@tanstack/react-query';
 import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
@@ -8,12 +12,15 @@ import { call, useCall } from '../../api/client.ts';
 import { shareRoute, supplyRoute } from '../../app/places.ts';
 import { useTrader } from '../../app/trader.ts';
 
-/** No event says that coins have arrived, or that a delivery is overdue. */
+/** The lists are polled, because no event reports that coins have arrived or that a delivery is overdue. */
 export const REFRESH_MS = 15_000;
 
 const idOf = (each: ShareView | InvitationView | SupplyView) => ('supplyId' in each ? each.supplyId : each.shareId);
 
-/** Joins the lists of the vault and the delegate. During a hand-over both have an invitation, and the delegate's counts. */
+/**
+ * Merges the lists of the profile and its delegate.
+ * While an invitation is being handed over to the delegate, both have it, and the delegate's copy wins.
+ */
 function useBothHomes<Name extends 'share.list' | 'invitation.list' | 'supply.list'>(
   channel: Name,
   request: RequestOf<Name>,
@@ -32,14 +39,14 @@ function useBothHomes<Name extends 'share.list' | 'invitation.list' | 'supply.li
 }
 
 export const useShares = (everyMs?: number) => useBothHomes('share.list', {}, everyMs);
-/** A machine's invitation is listed only until it has become a subscription. */
+/** Returns the received invitations. An invitation for a fleet's machine is included only until it has become a subscription. */
 export const useInvitations = (everyMs?: number) => useBothHomes('invitation.list', { withoutFleets: true }, everyMs);
 export const useInvitation = (shareId: string) => useBothHomes('invitation.list', { shareId }, REFRESH_MS).all[0];
 export const useSupplies = (everyMs?: number) => useBothHomes('supply.list', {}, everyMs);
 
 export const takesMachines = ({ state }: SupplyView) => state === 'waiting' || state === 'bound';
 
-/** Returns the supplied fleet whose machine has this share. The fleet's page stands in for that of the share. */
+/** Returns the supply to which this share of a machine belongs, if any. The app then shows the supply's page instead of the share's. */
 export function supplyOfShare(supplies: readonly SupplyView[], { listingId, partner }: ShareView): SupplyView | undefined {
   return supplies.find(({ maker, machines }) => maker === partner?.address && machines.some((each) => each.listingId === listingId));
 }
@@ -65,7 +72,10 @@ export function useSharesDue(): readonly { readonly title: string; readonly rout
   ];
 }
 
-/** Keeps trying while the invitation to a feed or fleet has not reached the profile's delegate. Returns why the last try failed. */
+/**
+ * Hands invitations to feeds and fleets over to the profile's delegate, and retries until the delegate has them all.
+ * Returns the error of the last attempt, or null.
+ */
 export function useHandOver(): Error | null {
   const all = [...useInvitations().all, ...useSupplies().all];
   const isDue = all.some(({ state }) => state === 'needs-delegate' || state === 'delegated');

@@ -1,6 +1,7 @@
 /**
- * Shows the storage nodes of a network that runs on this computer.
- * For each node, the screen shows the ciphertexts, uploads, headers, grants and free space.
+ * The operator's screen for the storage nodes (called proxies in the code) of a network that this computer hosts.
+ * Storage nodes hold the encrypted datasets, and a grant allows them to deliver one for an offer.
+ * For each node, the screen shows its state, its used and free space, its quotas and what it stores.
  */
 
 import { RotateCw } from 'lucide-react';

@@ -1,4 +1,7 @@
-/** The quotas of the storage nodes on this computer: their warnings and their dialog. */
+/**
+ * Quotas limit how much a storage node stores, in total and for each owner. This file has the warning that an operator sees when a quota is
+ * nearly used up, and the dialog that changes the quotas of the nodes on this computer.
+ */
 import { type ReactNode, useState } from 'react';
 import type { ProxyStorageView } from '../../../core/operations/operator-views.ts';
 import { nearlyUsedQuotas, type QuotaSettings, quotaBytes } from '../../../core/operations/unattended.ts';
@@ -10,10 +13,15 @@ import { diskCapacity } from './storage-shares.ts';
 const gigabyte = 1e9;
 const quotaNames = ['totalBytesMax', 'ownerBytesMax'] as const;
 
-/** A typed quota is a whole number of megabytes. Other quotas, such as the default, are rounded as on the node's card. */
+/**
+ * Converts a quota to gigabytes for its input field. A quota that a user typed is a whole number of megabytes, and is shown exactly.
+ * Others, such as the default, are rounded to three digits, as on the node's card.
+ */
 const shownGigabytes = (bytes: number) => (bytes % 1e6 === 0 ? bytes / gigabyte : Number((bytes / gigabyte).toPrecision(3)));
 
-/** One notice for all nodes, because they usually hold the same files and fill up together. */
+/**
+ * Warns about quotas that are nearly used up. One notice covers all nodes, because they usually hold the same files and fill up together.
+ */
 export function QuotaWarning({ networkId, action }: { readonly networkId: string; readonly action?: ReactNode }) {
   const t = useTexts('storage');
   const language = useLanguage();

@@ -1,4 +1,7 @@
-/** Shows a feed's new version beside the agreed one, and lets the subscriber accept it. */
+/**
+ * A subscription buys a feed, a machine's readings, period by period. If the owner changes the feed's price, conditions, columns or terms
+ * of use, the result is a new version. This dialog compares the new version with the agreed one, and lets the subscriber accept it.
+ */
 import { useState } from 'react';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { call } from '../../api/client.ts';

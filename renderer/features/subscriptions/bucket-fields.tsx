@@ -1,4 +1,7 @@
-/** The fields that choose a bucket. */
+/**
+ * The form fields in which a buyer chooses an S3 bucket as the destination for the readings that it receives: address, endpoint, region,
+ * and an access key id or AWS profile.
+ */
 import { regionOf } from '../../../core/base/bucket-region.ts';
 import type { WindowBucket } from '../../../core/operations/destination.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
@@ -6,7 +9,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Checkbox, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 
-/** The secret window asks for the rest. */
+/** A bucket's settings without the secret key, which the user enters later in a separate window for secrets. */
 export type Bucket = WindowBucket;
 
 export function bucketOf({ into, bucket }: Pick<SubscriptionView, 'into' | 'bucket'>): Bucket {

@@ -1,4 +1,7 @@
-/** Works out what a subscription can cost. */
+/**
+ * Calculations for the budget of a subscription. A subscription buys a feed of readings period by period, for example hour by hour, at a
+ * price per period. Its budget is the most that it may spend in total.
+ */
 import type { CadenceView } from '../../../core/operations/listings.ts';
 import { periodAt } from '../../../core/sharing/listings/periods.ts';
 
@@ -7,14 +10,17 @@ export function periodsBetween(cadence: Pick<CadenceView, 'periodSeconds' | 'zon
   return Math.max(0, periodAt(cadence, untilMs) - periodAt(cadence, Math.max(fromMs, cadence.firstMs)));
 }
 
-/** Suggests the price of all periods, but of no more than half the balance can pay. It covers at least one period. */
+/**
+ * Suggests a budget that pays for all periods, limited to as many periods as half of the balance can pay.
+ * The result always covers at least one period.
+ */
 export function suggestedBudget(price: bigint, periods: number, balance: bigint | null): bigint {
   if (price === 0n) return 0n;
   const affordable = balance === null ? periods : Number(balance / 2n / price);
   return price * BigInt(Math.max(1, Math.min(periods, affordable)));
 }
 
-/** Returns the budget that most of a fleet's paying machines have, or null without any. Of equally common ones, the highest counts. */
+/** Returns the most common budget among a fleet's machines, or null if none has a budget. In a tie, the highest budget wins. */
 export function usualBudget(machines: readonly { readonly budget: string | null }[]): bigint | null {
   const budgets = machines.flatMap(({ budget }) => (budget === null ? [] : BigInt(budget)));
   const groups = [...Map.groupBy(budgets, (budget) => budget)];

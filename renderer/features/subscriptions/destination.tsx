@@ -1,4 +1,8 @@
-/** The table of a subscription or fleet: its state, and the dialog that chooses it. */
+/**
+ * A buyer's subscription, or a fleet of many machines, can write the readings that it receives to a destination: a Delta table in a folder
+ * or an S3 bucket, or (for a subscription) a CSV file. These components show whether that table is complete, and let the user choose it and
+ * set how long data is kept. `holder` is the subscription or fleet.
+ */
 
 import { FolderOpen } from 'lucide-react';
 import { useState } from 'react';
@@ -127,7 +131,7 @@ export function DestinationDialog({ holder, onClose }: Shown & { readonly onClos
   const t = useTexts('subscriptions');
   const saving = useSaving(holder);
   const { fields, confirmLabel, isComplete, request } = useDestinationChoice(holder, isFleet(holder) ? deltaKinds : allKinds);
-  // Without a setting, a fleet's new table would compact like its old one.
+  // Default to `compact: false` explicitly, because a fleet's new table would otherwise inherit the setting of its old table.
   const save = () => saving.run({ ...refOf(holder), ...(isFleet(holder) && { compact: false }), ...request });
   return (
     <DecisionDialog title={t('into.other')} confirmLabel={confirmLabel} onConfirm={isComplete ? save : null} onClose={onClose}>
@@ -137,7 +141,10 @@ export function DestinationDialog({ holder, onClose }: Shown & { readonly onClos
   );
 }
 
-/** The part of a form that chooses a table. The main process then asks for the path or the secret key. */
+/**
+ * Provides the form fields that choose the kind of destination.
+ * After the form is submitted, Electron's main process asks the user for the path or for the bucket's secret key.
+ */
 export function useDestinationChoice(current: Pick<TableHolder, 'into' | 'bucket'>, kinds: readonly Kind[]) {
   const t = useTexts('subscriptions');
   const { into } = current;

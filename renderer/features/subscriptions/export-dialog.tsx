@@ -1,4 +1,7 @@
-/** Saves the deliveries of a stretch of time as one file. The table stays as it is. */
+/**
+ * The dialog that exports the readings which a subscription or a fleet of machines has received, for a chosen time range, to one file.
+ * The export does not affect the table to which new readings are written.
+ */
 import { useState } from 'react';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import { call, type Task } from '../../api/client.ts';
@@ -22,7 +25,7 @@ export function ExportDialog({ holder, exporting, onClose }: ExportProps) {
   const ofReceived = useTexts('received');
   const ofFleets = useTexts('fleets');
   const { fromMs, untilMs } = isFleet(holder) ? { fromMs: holder.sinceMs, untilMs: Infinity } : holder;
-  // A machine's deliveries can be older than its fleet.
+  // For a fleet, export everything by default, because a machine may have delivered readings before the fleet was created.
   const [isWhole, setWhole] = useState(isFleet(holder));
   const [stretch, setStretch] = useState(() => ({ from: typedDay(fromMs), to: typedDay(Math.min(Date.now(), untilMs - 1)) }));
   const [format, setFormat] = useState<ExportFormat>('csv');

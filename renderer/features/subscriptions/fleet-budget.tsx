@@ -1,4 +1,7 @@
-/** Gives a form with a budget the fleet for whose new machine it asks. */
+/**
+ * A fleet collects many machines in one table, and the subscription to each machine has its own budget. When a buyer adds a machine, this
+ * React context passes the fleet to the budget form. The form can then suggest the usual budget, and show the fleet's new total.
+ */
 import { createContext, useContext } from 'react';
 import type { FleetView } from '../../../core/operations/fleets.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -7,13 +10,16 @@ import { usualBudget } from './budget.ts';
 
 export const JoinedFleet = createContext<FleetView | null>(null);
 
-/** Returns the budget of the fleet's other machines, but at least one period's price. Null if there are none. */
+/**
+ * Returns the most common budget of the fleet's other machines, but at least the price of one period.
+ * Returns null if none of them has a budget.
+ */
 export function useUsualBudget(price: bigint): bigint | null {
   const usual = usualBudget(useContext(JoinedFleet)?.machines ?? []);
   return usual !== null && usual < price ? price : usual;
 }
 
-/** `budget` is that of the new machine. */
+/** Shows the fleet's total budget after adding `budget`, which is the budget of the new machine. */
 export function BudgetSum({ budget }: { readonly budget: string | null }) {
   const t = useTexts('fleets');
   const fleet = useContext(JoinedFleet);

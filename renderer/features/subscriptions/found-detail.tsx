@@ -1,4 +1,8 @@
-/** The detail pane of a subscription that the network knows and this computer does not run, as after a restore. */
+/**
+ * The detail pane of a "found" subscription: one that is recorded in the network but does not run on this computer, for example after the
+ * profile was restored. The user can continue it here.
+ * If it belongs to a delegate (an unattended program with its own pseudonym) that is still active, the user must end that delegate first.
+ */
 
 import { useMutation } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
@@ -67,7 +71,10 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
   );
 }
 
-/** Reads the subscription again, because its computer may have bought more. There is no entry if it cannot continue. */
+/**
+ * Reloads the subscription, because the computer that runs it may have bought more in the meantime.
+ * Also returns the feed's catalogue entry, unless the subscription cannot be continued.
+ */
 async function lookUp(listed: FoundSubscriptionView, link: string) {
   const all = await call('subscription.found', link === '' ? {} : { listing: link });
   const found = all.find(({ subscriptionId }) => subscriptionId === listed.subscriptionId);
@@ -81,7 +88,7 @@ interface EndProps {
   readonly onCancel: () => void;
 }
 
-/** Otherwise two computers could pay for the same periods. */
+/** Asks the user to end the delegate that has run the subscription so far. Otherwise two computers could pay for the same readings. */
 function EndDelegate({ number, onEnded, onCancel }: EndProps) {
   const t = useTexts('subscriptions');
   const ofSettings = useTexts('settings');

@@ -1,4 +1,8 @@
-/** The dialogs that start a subscription and that change its budget or its end. */
+/**
+ * The dialogs in which a buyer starts a subscription, or changes its budget or end date.
+ * A subscription automatically buys a feed of machine readings period by period, for example hour by hour, until the end date or until the
+ * budget is used up. The feed's cadence defines the periods.
+ */
 
 import { type ReactNode, useState } from 'react';
 import type { CadenceView } from '../../../core/operations/listings.ts';
@@ -34,7 +38,7 @@ import { periodsBetween, suggestedBudget } from './budget.ts';
 import { BudgetSum, useUsualBudget } from './fleet-budget.tsx';
 
 const DAY_MS = 86_400_000;
-/** How far each choice of a start reaches back. */
+/** For each choice of the start, how many milliseconds before now the subscription begins. */
 const starts = { now: 0, hour: 3_600_000, day: DAY_MS, beginning: Number.POSITIVE_INFINITY };
 type Start = keyof typeof starts | 'next';
 
@@ -46,7 +50,7 @@ interface SubscribeProps {
   /** No period before this time is bought, whichever start is chosen. */
   readonly earliestMs?: number | null;
   readonly notice?: ReactNode;
-  /** The default opens the new subscription. */
+  /** Called after subscribing. If omitted, the app opens the new subscription. */
   readonly onSubscribed?: () => Promise<void>;
   readonly onClose: () => void;
 }
@@ -55,7 +59,7 @@ interface SubscribeProps {
 function useLimits({ entry, cadence, earlier, earliestMs }: SubscribeProps) {
   const language = useLanguage();
   const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
-  // A newcomer should not wait for the current period to end.
+  // In the sample network, start an hour in the past, so that a new user gets data without waiting for the current period to end.
   const isSample = useProfile()?.networkName === sampleNetworkName;
   const price = BigInt(entry.priced.price);
   const { nextMs = null, untilMs: endMs = null, budgetLeft = '0' } = earlier ?? {};

@@ -1,4 +1,7 @@
-/** The detail pane of a subscription: its readings, its deliveries, its cost and its table. */
+/**
+ * The detail pane of a buyer's subscription, which buys a feed of machine readings period by period. Each bought period is a delivery.
+ * The pane shows the readings, the state of each period, the cost, and the table to which the readings are written.
+ */
 
 import { useQueryClient } from '@tanstack/react-query';
 import { FolderDown } from 'lucide-react';
@@ -57,7 +60,10 @@ interface WithSaving extends Shown {
 
 const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state === 'ended';
 
-/** A paid period without a reason is about to be written, so it gets no warning. */
+/**
+ * Chooses the state to display for a period. A period that is missing from the table gets a warning only if there is a reason for that.
+ * Without one, it is simply about to be written.
+ */
 function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownPeriod {
   const { inTable, reason, finding } = period;
   if (inTable === false && reason !== null) return { ...period, state: 'not-in-table' };
@@ -113,7 +119,7 @@ function NewVersion({ subscription }: Shown) {
   const t = useTexts('subscriptions');
   const queries = useQueryClient();
   const { subscriptionId } = subscription;
-  // By itself, a subscription looks for a new version only every few minutes.
+  // Check for a new version of the feed when the pane opens, because the subscription itself checks only every few minutes.
   useEffect(() => {
     const reload = () =>
       Promise.all(['subscription.list', 'subscription.get'].map((channel) => queries.invalidateQueries({ queryKey: [channel] })));

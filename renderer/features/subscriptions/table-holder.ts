@@ -1,4 +1,7 @@
-/** A subscription and a fleet both have a table and an export. These functions choose the operation for either. */
+/**
+ * A subscription receives the readings of one machine, and a fleet those of many. Both can write their readings to a table and export them,
+ * so the UI treats either as a `TableHolder`. These helpers choose the right backend operation and arguments for each.
+ */
 import type { FleetView } from '../../../core/operations/fleets.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { type Task, useTask } from '../../api/client.ts';

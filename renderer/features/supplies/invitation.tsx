@@ -1,4 +1,8 @@
-/** Shows an opened invitation to a fleet, and asks for the maker's code. Nothing is sent before that. */
+/**
+ * What a customer sees after opening a machine maker's invitation to send readings to the maker's fleet.
+ * The customer reviews what is asked, and enters the code that the maker gives by phone, which shows that the invitation is genuine.
+ * Nothing is sent to the network before that.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { type SubmitEvent, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -31,6 +35,7 @@ function CodeField(field: { readonly value: string; readonly onChange: (code: st
   return <TextField label={t('code')} help={t('code.help')} maxLength={100} autoFocus {...field} />;
 }
 
+/** The form for a customer who has not joined the maker's network yet. */
 export function NewcomerCode({ invitation }: Opened) {
   const t = useTexts('supplies');
   const ofStart = useTexts('first-start');
@@ -66,7 +71,10 @@ export function NewcomerCode({ invitation }: Opened) {
   );
 }
 
-/** For an installation that is set up. Without a profile in the network, the page for newcomers asks for the code. */
+/**
+ * The dialog for an app that is already set up.
+ * If it has no profile in the maker's network, the dialog leads to the welcome page, which asks for the code instead.
+ */
 export function FleetInvitationDialog({ invitation }: Opened) {
   const t = useTexts('supplies');
   const ofShares = useTexts('shares');

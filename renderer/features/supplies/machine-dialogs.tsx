@@ -1,4 +1,8 @@
-/** The dialogs in which a customer matches a machine's series to a fleet's columns, sees what leaves, and agrees. */
+/**
+ * The dialogs in which a customer adds a machine to its maker's fleet, or decides on columns that the maker has added.
+ * The fleet's template lists the columns that the maker wants.
+ * The customer matches each column to a series (one sensor's readings), reviews what will be sent, and agrees.
+ */
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { MachineChoice, MatchedColumn, SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
@@ -20,7 +24,7 @@ import { useSupplyFacts } from './facts.tsx';
 
 type MachineRef = Pick<MachineChoice, 'supply' | 'machine' | 'source'>;
 
-/** Returns the suggestion for each title. */
+/** Loads the series that the backend suggests for each column, keyed by the column's title. */
 async function suggestedMatches(machine: MachineRef): Promise<Map<string, Match>> {
   const [suggested, { items }] = await Promise.all([call('supply.suggest', machine), call('source.series', { name: machine.source })]);
   return new Map(
@@ -31,7 +35,10 @@ async function suggestedMatches(machine: MachineRef): Promise<Map<string, Match>
   );
 }
 
-/** A column follows the suggestion until the user chooses. `matched` is null while a column lacks its series or an answer. */
+/**
+ * Holds which series is matched to each column. A column uses the suggested series until the user chooses another.
+ * `matched` is null while the suggestions load, or while any column's match is incomplete.
+ */
 function useMatching(machine: MachineRef, columns: TemplateColumn[], declined: readonly string[] = []) {
   const settled = useSettled(machine);
   const suggesting = useQuery({
@@ -66,7 +73,7 @@ interface DialogProps {
   readonly onClose: () => void;
 }
 
-/** `sources` are those with readings. */
+/** Adds a machine to the fleet. `sources` names the machine connections that already have readings. */
 export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { readonly sources: readonly string[] }) {
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');
@@ -160,7 +167,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
   );
 }
 
-/** Decides on a machine's new columns, and lets its empty ones get a series. */
+/** Lets the customer match or decline the template's new columns for one machine, and match the columns that were declined earlier. */
 export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { readonly machine: SuppliedMachineView }) {
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');

@@ -1,4 +1,7 @@
-/** Lists the machines that supply a fleet, and pauses, resumes or ends them. */
+/**
+ * The table of a customer's machines that send readings to their maker's fleet.
+ * It shows whether each machine delivers, and has menus to pause, resume or end the sending, and to choose columns.
+ */
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -32,6 +35,7 @@ type Open =
 
 export type Steering = ReturnType<typeof useSteering>;
 
+/** Provides the menu entries that act on machines, and the dialog that those entries open. */
 export function useSteering(supply: SupplyView) {
   const t = useTexts('supplies');
   const [open, setOpen] = useState<Open | null>(null);
@@ -39,7 +43,10 @@ export function useSteering(supply: SupplyView) {
   const { supplyId } = supply;
   return {
     answer: (machine: SuppliedMachineView) => setOpen({ step: 'answer', machine }),
-    /** Returns the steps that one or all of these machines can take. */
+    /**
+     * Returns the menu entries (pause, resume, end) that apply to at least one of the chosen machines.
+     * `scope` selects the wording of the labels.
+     */
     entries(chosen: readonly SuppliedMachineView[], scope: 'one' | 'all'): MenuEntry[] {
       const steps = { pause: ['running'], resume: ['paused'], end: ['running', 'paused', 'restored'] };
       return (['pause', 'resume', 'end'] as const).flatMap((step) => {

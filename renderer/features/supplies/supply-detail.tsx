@@ -1,4 +1,7 @@
-/** The page of a fleet that the profile supplies: its next step, its machines, and what the maker asks for. */
+/**
+ * The detail pane of a supply, in which a customer sends its machines' readings to their maker's fleet.
+ * It shows the customer's next step, the machines, and what the maker asks for.
+ */
 import { Cable, Factory, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { type SupplyView, secondUseNote, supplyProblems } from '../../../core/operations/invited-fleets.ts';
@@ -19,7 +22,7 @@ interface Shown {
   readonly supply: SupplyView;
 }
 
-/** Green needs a delivery of each machine that has not ended. */
+/** Shows the state of a supply. The badge is green only if every machine delivers, apart from those that were ended. */
 export function SupplyBadge({ supply }: Shown) {
   const t = useTexts('supplies');
   const ofHome = useTexts('home');
@@ -41,7 +44,7 @@ export function SupplyDetail({ supply, onClose }: Shown & { readonly onClose: ()
   const steering = useSteering(supply);
   const { fleet, from, machines } = supply;
   const isOpen = takesMachines(supply);
-  // A new source has series only with its first readings.
+  // Poll the sources until the first machine is added, because a new source becomes usable only when its first readings arrive.
   const sources = useCall('source.list', {}, { enabled: isOpen, ...(machines.length === 0 && { everyMs: SERIES_REFRESH_MS }) });
   const usable = sources.data?.filter(({ series }) => series > 0).map(({ name }) => name) ?? [];
   const forAll = [...useGatewayEntries(supply), ...steering.entries(machines, 'all')];
@@ -107,7 +110,9 @@ function StateNotice({ supply: { state, hasSecondUse } }: Shown) {
   );
 }
 
-/** What waits for the customer's decision. */
+/**
+ * Asks for a pending decision of the customer: confirming the machines after a restore, or responding to columns that the maker has added.
+ */
 function Questions({ supply: { supplyId, machines }, steering }: Shown & { readonly steering: Steering }) {
   const t = useTexts('supplies');
   const confirming = useAction('supply.confirm');

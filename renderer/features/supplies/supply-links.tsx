@@ -1,4 +1,7 @@
-/** Points from a source to the fleets that have no machine from it yet. */
+/**
+ * Notices for the page of a source, which is a connection to a machine.
+ * Each notice links to a maker's fleet that has invited this customer to send readings, but has no machine from this source yet.
+ */
 import { supplyRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Notice } from '../../ui/index.ts';

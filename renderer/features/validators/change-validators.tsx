@@ -1,4 +1,8 @@
-/** The dialog that adds, replaces or removes a validator. It explains the consequences and shows progress until the change is final. */
+/**
+ * The dialog in which an operator adds, replaces or removes a validator, one of the servers that vote on the network's blocks.
+ * Validators form groups, and each group needs a majority to vote.
+ * The dialog explains the consequences, and shows progress until the change is recorded on the chain.
+ */
 import { useState } from 'react';
 import { hostAndPort } from '../../../core/base/hosts.ts';
 import type { ListedValidatorView, ValidatorsView } from '../../../core/operations/operator-views.ts';
@@ -131,6 +135,7 @@ interface ComerProps {
   readonly isDisabled: boolean;
 }
 
+/** Lets the operator choose the incoming validator: one that is waiting on this computer, a new one, or one from a file. */
 function Comer({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: ComerProps) {
   const t = useTexts('network');
   const reading = useAction('file.readValidator');

@@ -1,4 +1,7 @@
-/** Shows the operator the steps to a new checkpoint. It shows nothing while the checkpoint is current. */
+/**
+ * A checkpoint is the block, named in the network file, from which members' programs verify the chain. When the network needs a new
+ * checkpoint, this notice shows the operator the steps and a button to publish it. Otherwise it renders nothing.
+ */
 import { useAction, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, Button, ErrorPanel, Notice, Row, Stack, toast } from '../../ui/index.ts';
@@ -7,7 +10,7 @@ import styles from '../network/network.module.css';
 export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const inWords = useLocalizedText();
-  // The health notice beside this one reports a chain that does not answer.
+  // Errors are ignored here, because the health notice on the same screen already reports an unreachable chain.
   const { data } = useCall('ownNetwork.checkpoint', { networkId }, { everyMs: 30_000 });
   const publishing = useAction('ownNetwork.publishCheckpoint');
   if (data === undefined || data.state === 'current') return null;

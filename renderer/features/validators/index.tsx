@@ -1,4 +1,8 @@
-/** The validators of a network that runs on this computer, and the single validators that the user runs in any network. */
+/**
+ * The operator's screen for validators, the servers that store the blockchain and vote on new blocks.
+ * It shows the validators of the selected network that this computer hosts.
+ * Under `/validators/own`, it shows the individual validators that the user runs for any network.
+ */
 
 import { ArrowLeft, Server } from 'lucide-react';
 import { useRoute } from 'wouter';

@@ -1,4 +1,7 @@
-/** The dialog for one validator: its status, peers and faults, with buttons to replace or remove it. */
+/**
+ * The dialog that shows an operator one validator: its status, its connections to other validators and their faults, with buttons to
+ * replace or remove it. In this file, "member" means a validator as a member of its voting group.
+ */
 import { ArrowLeftRight, UserMinus } from 'lucide-react';
 import type { MemberView, ValidatorsView } from '../../../core/operations/operator-views.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';

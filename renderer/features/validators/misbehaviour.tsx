@@ -1,4 +1,4 @@
-/** Lists the proofs of misbehaviour by validators. These proofs are recorded on the chain. */
+/** Shows an operator which validators have provably broken the rules of the consensus protocol. The proofs are recorded on the chain. */
 import { useLocation } from 'wouter';
 import type { MisbehaviourView, ValidatorsView } from '../../../core/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';

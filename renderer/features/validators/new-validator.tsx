@@ -1,4 +1,7 @@
-/** Sets up a validator for an existing network. A closed network takes validators only in nodes, so the user creates a node for it. */
+/**
+ * The form that sets up a validator on this computer for an existing network. A closed network, whose chain outsiders cannot read, accepts
+ * validators only as part of a company's node. For such a network, the form directs the user to a node instead.
+ */
 import { type SubmitEvent, useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { useCall, useTask } from '../../api/client.ts';
@@ -9,7 +12,7 @@ import { NetworkFile } from '../first-start/network-file.tsx';
 import { RunAuthority } from '../first-start/run-authority.tsx';
 
 interface NewValidatorProps {
-  /** Gets the route of the screen that shows the new validator or node. */
+  /** Called with the route of the screen that shows the new validator or node. */
   readonly onDone: (to: string) => void;
 }
 

@@ -1,10 +1,13 @@
-/** Chooses a few of many series or machines. */
+/**
+ * A searchable list of checkboxes, with which the user picks the series or machines that the chart viewer draws.
+ * Only a limited number can be chosen.
+ */
 import { useState } from 'react';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, formatCount, matches, Row, SearchField, Text } from '../../ui/index.ts';
 import styles from './viewer.module.css';
 
-/** The search finds the others. */
+/** The maximum number of options to list. The user reaches the others through the search. */
 const LISTED_MAX = { series: 100, machines: 200 };
 
 interface ChecklistProps {

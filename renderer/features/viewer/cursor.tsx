@@ -1,4 +1,7 @@
-/** Lies over all panels. It shows their values at one time, and zooms with the mouse and the keyboard. */
+/**
+ * A transparent layer above the viewer's stacked charts, which handles the mouse and the keyboard. It shows a cursor with the values of all
+ * lines at one time, and lets the user zoom and pan. Clicking a delivery period that has a problem opens its explanation.
+ */
 import { type KeyboardEvent, type PointerEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
 import { type Line, valuesAt } from './lines.ts';
@@ -13,7 +16,10 @@ import styles from './viewer.module.css';
 const DRAG_PIXELS_MIN = 4;
 /** Turning the wheel by this many pixels doubles or halves the range. */
 const WHEEL_PIXELS = 240;
-/** The part of the range that an arrow key passes, and within which the cursor finds a single point. */
+/**
+ * The fraction of the visible range by which an arrow key moves the cursor.
+ * It is also the distance within which the cursor picks up an isolated point.
+ */
 const STEP = 0.01;
 
 interface Position {
@@ -116,7 +122,7 @@ export function Cursor({ view }: { readonly view: View }) {
   );
 }
 
-/** Goes from reading to reading if there are few. */
+/** Returns the cursor's position after an arrow key. With few readings, it jumps to the next reading. Otherwise it moves by `STEP`. */
 function nextPlace({ lines, range }: View, at: number, direction: number): number {
   const places = [...new Set(lines.flatMap(({ trace }) => trace?.at.filter((_, index) => trace.mean[index] !== null) ?? []))];
   const ahead = places.filter((place) => (place - at) * direction > 0).toSorted((one, other) => (one - other) * direction);

@@ -1,4 +1,7 @@
-/** Lays one column of a fleet's chosen machines over each other. To the viewer, the machines are compared data. */
+/**
+ * The chart viewer for a fleet, which collects many similar machines in one table.
+ * It draws one column, with a line for each chosen machine. It reuses the general `Viewer` by passing each machine as data to compare.
+ */
 import { ChartLine } from 'lucide-react';
 import { useState } from 'react';
 import type { FleetView } from '../../../core/operations/fleets.ts';
@@ -20,7 +23,8 @@ function selectionsOf(fleet: FleetView, machines: readonly string[], ids: readon
 
 export function FleetViewer({ fleet }: { readonly fleet: FleetView }) {
   const t = useTexts('viewer');
-  // The viewer opens with the newest day, in which a dead machine has nothing to show.
+  // Preselect the machines that delivered most recently.
+  // The viewer opens on the latest day, for which a machine that has stopped has no data.
   const latest = fleet.machines
     .filter(({ lastDeliveryMs }) => lastDeliveryMs !== null)
     .sort((left, right) => Number(right.lastDeliveryMs) - Number(left.lastDeliveryMs))

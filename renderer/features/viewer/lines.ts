@@ -1,4 +1,8 @@
-/** The series that the viewer shows, and how they share its panels. */
+/**
+ * Types and helpers for the lines in the viewer, the app's chart of readings. A subject is the data that is viewed, such as a dataset or a
+ * subscription. Each of its series (one sensor's readings) is drawn as a line, whose loaded points are its trace. Lines with the same unit
+ * share a panel, which is one of the stacked charts.
+ */
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ViewerSeries, ViewerSubject, ViewerTrace } from '../../../core/operations/viewer.ts';
 import type { AskedRange } from '../received/asked-range.ts';
@@ -8,7 +12,7 @@ export interface NamedSubject {
   readonly name: string;
 }
 
-/** The ids of the series that are shown of one subject. */
+/** A subject, with the ids of its series that are shown. */
 export interface Selection extends NamedSubject {
   readonly ids: readonly string[];
 }
@@ -22,9 +26,9 @@ export interface Line extends ViewerSeries {
   readonly colour: string;
   readonly isDashed: boolean;
   readonly band: AskedRange | undefined;
-  /** What was added to the times of `trace` to align its start. */
+  /** The offset that was added to the times in `trace`, so that compared data starts together with the main data. */
   readonly shift: number;
-  /** Undefined while it loads. */
+  /** The points to draw. Undefined while they load. */
   readonly trace: ViewerTrace | undefined;
 }
 
@@ -37,7 +41,10 @@ export const keyOf = (subject: ViewerSubject, series = '') =>
 export const isLive = ({ kind }: ViewerSubject) => kind !== 'dataset' && kind !== 'purchase';
 export const strokeOf = (place: number) => ({ colour: `--series-${place % COLOURS}`, isDashed: place >= COLOURS });
 
-/** Series with one unit share a panel. Two series without a unit may measure anything, so their names must end alike. */
+/**
+ * Returns the key of the panel in which a series is drawn. Series with the same unit share a panel.
+ * Series without a unit could measure anything, so they share one only if the last part of their names is equal.
+ */
 export function panelOf({ title, unit }: Pick<ViewerSeries, 'title' | 'unit'>): string {
   return unit === ''
     ? `name ${title
@@ -47,7 +54,7 @@ export function panelOf({ title, unit }: Pick<ViewerSeries, 'title' | 'unit'>): 
     : `unit ${unitForPeople(unit)}`;
 }
 
-/** Returns the ids of the first series, as many as stay readable together. */
+/** Returns the ids of the series to show by default: the first ones, limited to keep the chart readable. */
 export function firstIds(series: readonly ViewerSeries[]): string[] {
   const panels = [...new Set(series.map(panelOf))].slice(0, FIRST_PANELS_MAX);
   return series
@@ -56,7 +63,10 @@ export function firstIds(series: readonly ViewerSeries[]): string[] {
     .map(({ id }) => id);
 }
 
-/** Returns what the cursor shows at `at`. Summarised points are narrower than the pointer, so it joins those around it. */
+/**
+ * Returns the minimum and maximum that the cursor shows at `at`.
+ * If the trace summarizes many readings, its points are too dense to hit with the pointer, so the points around `at` are combined.
+ */
 export function valuesAt(trace: ViewerTrace, at: number, reach: number) {
   const nearest = pointAt(trace, at, reach);
   if (nearest === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** One panel of the viewer: the lines that share a unit, under their names. */
+/**
+ * The viewer shows readings as a stack of charts, called panels, with one panel for each unit. This file renders a panel with its legend,
+ * and the x-axis that all panels share. A band is the range of values that was promised or requested for a line.
+ */
 import { replaceEqualDeep } from '@tanstack/react-query';
 import { useEffectEvent, useLayoutEffect, useRef } from 'react';
 import uPlot from 'uplot';
@@ -47,7 +50,7 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
       least: words.statistics(line).least,
       greatest: words.statistics(line).greatest,
     });
-  // All machines have the band of their fleet's template.
+  // All machines of a fleet have the same band, so the legend describes it only once.
   const namesBand = (line: Line) => line.band && (!view.isFleet || line === lines.at(-1));
   return (
     <figure className={styles.panel}>
@@ -75,7 +78,10 @@ function useFrame({ outline, zone }: View, gutter: number) {
   return { gutter, isTime: outline.axis === 'time', zone: zoneName(zone), language: useLanguage() };
 }
 
-/** A new range moves the present lines at once. The plot is created again only when finer ones arrive. */
+/**
+ * Mounts a uPlot chart, and returns the ref for its container. A change of the range only rescales the existing lines, which is instant.
+ * The chart is rebuilt when the drawing changes, for example when more detailed points arrive.
+ */
 function usePlot(latest: Drawing, { from, to }: Range, onGutter: PanelProps['onGutter']) {
   const place = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);

@@ -1,4 +1,8 @@
-/** Shows the periods of a feed or a subscription on the viewer's time axis, and explains the one that the user picks. */
+/**
+ * A feed sells a machine's readings in periods, such as hours, and a subscription buys them.
+ * These components show the state of each period in a strip below the viewer's charts, and explain the period that the user selects, for
+ * example why it failed. A run is a sequence of periods with the same state.
+ */
 import { X } from 'lucide-react';
 import type { MouseEvent } from 'react';
 import type { PeriodFinding } from '../../../core/operations/subscriptions.ts';
@@ -31,7 +35,7 @@ function stateOf({ own, notInTable, findings }: View, { state, startMs, endMs }:
   return own.subject.kind === 'feed' && state === 'waiting' ? 'unsold' : state;
 }
 
-/** Returns the style of an element that lies between two places of the axis. */
+/** Returns the CSS style that stretches an element between two positions on the x-axis. */
 export function areaOf(one: number, other: number, range: Range) {
   const left = fractionOf(Math.min(one, other), range);
   return { left: `${100 * left}%`, '--width': `${100 * (fractionOf(Math.max(one, other), range) - left)}%` };
@@ -49,14 +53,18 @@ export function PeriodLane({ view }: { readonly view: View }) {
     const count = runs.reduce((sum, run) => sum + run.count, 0);
     return count === 0 ? [] : { state, look, runs, text: `${ofListings(`period.${state}`)}: ${formatCount(count, language)}` };
   });
-  // A failed period may be drawn wider than it is, so the element decides which one is meant.
+  // Selects the clicked period.
+  // A failed period may be drawn wider than it really is, so the clicked element takes priority over the pointer's position.
   const pick = ({ target, currentTarget, clientX }: MouseEvent) => {
     const { left, width } = currentTarget.getBoundingClientRect();
     const atMs = range.from + ((clientX - left) / width) * (range.to - range.from);
     const run = periods[[...currentTarget.children].indexOf(target as Element)] ?? periodAt(view, atMs);
     change({ periodAtMs: run ? clamp(atMs, run.startMs, run.endMs - 1) : null });
   };
-  /** Each press goes one period back, from the newest. */
+  /**
+   * Handles a button of the legend.
+   * The first press selects the newest period in that state, and each further press selects the one before it.
+   */
   const pickPrevious = (runs: readonly Period[]) => {
     const goesOn = picked !== null && runs.some(({ state, startMs }) => state === picked.state && startMs < picked.startMs);
     const beforeMs = goesOn ? picked.startMs : range.to;
@@ -105,7 +113,7 @@ export function PeriodLane({ view }: { readonly view: View }) {
   );
 }
 
-/** Lists the latest periods in the view that have missed a fleet's template, or were skipped. */
+/** Lists the latest visible periods that were skipped, or whose readings do not meet the expectations in their fleet's template. */
 export function Findings({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
   const inWords = useLocalizedText();

@@ -1,4 +1,7 @@
-/** Puts the viewer's panels together in one picture, under a title and with a legend for each. */
+/**
+ * Exports the viewer's charts as one PNG image.
+ * It copies the canvas of each chart (panel) onto a new canvas, below a title and with a legend for each.
+ */
 import { token } from '../../ui/chart-drawing.ts';
 import type { Line } from './lines.ts';
 

@@ -1,4 +1,8 @@
-/** Draws the lines of one panel with uPlot. */
+/**
+ * Builds the uPlot options and data for one panel, which is one of the stacked charts in the viewer of readings.
+ * Each line has a trace, which holds either exact readings or the minimum, mean and maximum per interval.
+ * The panel also shades the allowed range of values (the band) and the delivery periods that failed.
+ */
 import uPlot from 'uplot';
 import type { Language } from '../../../core/operations/shapes.ts';
 import type { ViewerTrace } from '../../../core/operations/viewer.ts';
@@ -6,11 +10,11 @@ import { ALONG_LABEL_WIDTH, chartAxes, shade, token, valuesShown, widthOf } from
 import type { Line } from './lines.ts';
 import type { Range } from './ranges.ts';
 
-/** The room in pixels to the right of each plot, and the least room to its left. */
+/** The margin in pixels to the right of each plot, and the minimum margin to its left. */
 export const MARGIN = ALONG_LABEL_WIDTH / 2;
 /** Up to this many single readings each get a dot. */
 const DOTS_MAX = 150;
-/** Makes `uPlot.join` extend a gap over the places that only other lines have. */
+/** Makes `uPlot.join` extend a line's gap across the x values at which only other lines have points. */
 const NULL_EXPAND = 2;
 
 export interface Drawing {
@@ -20,20 +24,20 @@ export interface Drawing {
   readonly language: Language;
   /** Whether this plot is only the labelled x axis, which all panels share. */
   readonly isAxis: boolean;
-  /** The width of the y axis. It is equal in all panels, which keeps their times above each other. */
+  /** The width of the y-axis. It is the same in all panels, so their x-axes line up. */
   readonly gutter: number;
   readonly failedPeriods: readonly Range[];
-  /** The reading that gets a ring. */
+  /** The reading to highlight with a ring. */
   readonly marked: { readonly at: number; readonly value: number } | null;
 }
 
 const faded = (colour: string, percent: number) => `color-mix(in srgb, ${token(colour)} ${percent}%, transparent)`;
 
-/** uPlot counts time in seconds. */
+/** Converts milliseconds or a row number to an x value for uPlot, which counts time in seconds. */
 const placeOf = (at: number, isTime: boolean) => (isTime ? at / 1000 : at);
 export const scaleOf = ({ from, to }: Range, isTime: boolean) => ({ min: placeOf(from, isTime), max: placeOf(to, isTime) });
 
-/** `onGutter` is called if the labels of the y axis need more room. */
+/** Returns the options and data for uPlot. `onGutter` is called with the required width if the labels of the y-axis do not fit. */
 export function plotOf(drawing: Drawing, range: Range, onGutter: (width: number) => void) {
   const { isTime, zone, language, isAxis, gutter } = drawing;
   const lines = drawing.lines.flatMap(({ trace, ...line }) => (trace?.at.length ? { ...line, trace } : []));
@@ -87,9 +91,12 @@ export function plotOf(drawing: Drawing, range: Range, onGutter: (width: number)
   return { options, data };
 }
 
-/** The greatest and least values have lines of their own, so a single spike stays visible among a million readings. */
+/**
+ * Returns three uPlot series for a line: maximum, minimum and mean.
+ * Drawing the extremes keeps a single spike visible among a million readings.
+ */
 function seriesOf({ colour, isDashed }: Line, { at, mean, isExact }: ViewerTrace, isTime: boolean): uPlot.Series[] {
-  // A line cannot show a point between two gaps.
+  // A point between two gaps always gets a dot, because no line segment would show it.
   const hasDot = (index: number) => (isExact && at.length <= DOTS_MAX) || (mean[index - 1] == null && mean[index + 1] == null);
   const dots = new Set(at.filter((_, index) => hasDot(index)).map((place) => placeOf(place, isTime)));
   const filter = (plot: uPlot) => Array.from(plot.data[0]).flatMap((place, index) => (dots.has(place) ? index : []));

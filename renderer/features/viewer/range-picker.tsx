@@ -1,4 +1,7 @@
-/** The buttons, the menu and the dialog that choose the viewer's range. */
+/**
+ * The controls with which the user chooses the time range of the chart viewer: buttons to pan and zoom, a menu of named ranges such as
+ * "yesterday", and a dialog for typing exact times.
+ */
 import { CalendarRange, ChevronLeft, ChevronRight, ZoomIn, ZoomOut } from 'lucide-react';
 import { useState } from 'react';
 import { useLanguage, useTexts } from '../../app/texts.ts';

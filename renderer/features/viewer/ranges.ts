@@ -1,15 +1,18 @@
-/** The range that the viewer shows: its named choices, and how zooming and moving change it. */
+/**
+ * Calculations for the x-axis of the chart viewer. The range is the visible interval, and the extent is the interval that contains all the
+ * data. This file defines named ranges such as "yesterday", and computes the new range after zooming or panning.
+ */
 import { offsetText, type Zone } from '../../../core/dataset/import/time/zones.ts';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 
-/** Unix milliseconds or row numbers. It holds `from`, but not `to`. */
+/** An interval in Unix milliseconds or row numbers. It includes `from` and excludes `to`. */
 export interface Range {
   readonly from: number;
   readonly to: number;
 }
 
 export interface RangeContext {
-  /** Holds all readings and periods. */
+  /** The interval that contains all readings and delivery periods. */
   readonly extent: Range;
   /** The latest periods of a feed or a subscription. */
   readonly recent: Range | null;
@@ -24,7 +27,10 @@ const last =
   (spanMs: number) =>
   ({ nowMs }: RangeContext) => ({ from: nowMs - spanMs, to: nowMs });
 
-/** `days` gets today's date in its UTC fields, and returns the first day and the day after the last, counted from today. */
+/**
+ * Defines a range of whole calendar days in the viewer's time zone. `days` receives a Date whose UTC fields hold today's local date.
+ * It returns the first day and the day after the last, as offsets from today.
+ */
 const calendar =
   (days: (today: Date) => readonly [number, number]) =>
   ({ nowMs, zone }: RangeContext) => {
@@ -56,7 +62,7 @@ export const namedRanges = {
 } satisfies Record<string, (context: RangeContext) => Range>;
 export type RangeName = keyof typeof namedRanges;
 
-/** A named range follows the clock and new readings. */
+/** Either a fixed range, or a named range, which moves with the clock and with new readings. */
 export type RangeChoice = RangeName | Range;
 
 export const clamp = (value: number, least: number, greatest: number) => Math.max(least, Math.min(greatest, value));
@@ -64,7 +70,10 @@ export const covers = (outer: Range, inner: Range) => outer.from <= inner.from &
 export const shifted = ({ from, to }: Range, by: number): Range => ({ from: from + by, to: to + by });
 export const overlaps = (one: Range, other: Range) => one.from < other.to && other.from < one.to;
 
-/** Returns the part of the range that lies within the data, if it lacks more than a twentieth. The future does not count. */
+/**
+ * Returns the part of the range that has data, if that part is less than 95% of the range. Time in the future is not counted.
+ * Returns null if the data covers more, or nothing at all.
+ */
 export function partWithData(range: Range, extent: Range, nowMs: number): Range | null {
   const part = { from: Math.max(range.from, extent.from), to: Math.min(range.to, extent.to) };
   return overlaps(range, extent) && part.to - part.from < 0.95 * (Math.min(range.to, nowMs) - range.from) ? part : null;
@@ -78,17 +87,20 @@ export function union(ranges: readonly Range[]): Range {
   return { from: Math.floor(Math.min(...ranges.map(({ from }) => from))), to: Math.ceil(Math.max(...ranges.map(({ to }) => to))) };
 }
 
-/** Returns the range between two places. Its ends are round, as far as that changes it only by a few pixels. */
+/**
+ * Returns the range between two positions, in either order.
+ * Its ends are rounded to hours, minutes or seconds if that moves them by only a few pixels.
+ */
 export function between(one: number, other: number): Range {
   const step = [HOUR_MS, 60_000, 1000].find((each) => each * 100 <= Math.abs(other - one)) ?? 1;
   const from = Math.round(Math.min(one, other) / step) * step;
   return { from, to: Math.max(from + SPAN_MIN, Math.round(Math.max(one, other) / step) * step) };
 }
 
-/** Multiplies the length by `factor`, while `at` keeps its place on the screen. */
+/** Zooms by multiplying the range's length by `factor`. The position `at` stays at the same point on the screen. */
 export function zoomed(range: Range, extent: Range, factor: number, at = (range.from + range.to) / 2): RangeChoice {
   const span = (factor > 1 ? Math.ceil : Math.floor)((range.to - range.from) * factor);
-  // Rounded ends make a range a little shorter, and zooming out must still undo zooming in.
+  // Snap to the whole extent from 95% on. Rounding can shorten a range a little, and zooming out must still undo zooming in.
   if (factor > 1 && span >= 0.95 * (extent.to - extent.from)) return 'all';
   const limits = union([range, extent]);
   const from = clamp(at - span * fractionOf(at, range), limits.from, limits.to - span);

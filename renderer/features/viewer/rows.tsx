@@ -1,4 +1,7 @@
-/** The rows of the shown range, as a table. */
+/**
+ * The viewer's tab that shows the readings of the visible range as a table, loaded page by page.
+ * If several datasets or machines are compared, the user chooses whose rows to see.
+ */
 import { useQuery } from '@tanstack/react-query';
 import { useCallback, useState } from 'react';
 import { call } from '../../api/client.ts';
@@ -35,7 +38,8 @@ export function Rows({ view }: { readonly view: View }) {
   const tables = tablesOf(view);
   const table = tables.find(({ key }) => key === chosen) ?? (tables[0] as Table);
   const zone = view.outline.axis === 'time' ? view.zone.name : null;
-  // The key has the choice and not its range, so new readings do not move the rows that the user is reading.
+  // The query key holds the user's choice (such as "last hour") instead of its current times.
+  // So new readings do not shift the rows that the user is reading.
   const counted = useQuery({
     queryKey: ['rows', table.key, table.columns, zone, useSettled(view.choice)],
     queryFn: async () => ({ table, ...(await call('viewer.rows', { ...table.request, offset: 0, count: 1 })) }),

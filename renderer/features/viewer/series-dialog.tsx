@@ -1,4 +1,7 @@
-/** The dialogs that choose the viewer's series: those of its own data, and those of other data to compare with. */
+/**
+ * Two dialogs of the chart viewer. `SeriesDialog` chooses which series (sensors or columns) of some data are drawn.
+ * `CompareDialog` first chooses other data, such as another dataset or a subscription, to draw in the same charts.
+ */
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { SERIES_READ_MAX, type ViewerSubject } from '../../../core/operations/viewer.ts';
@@ -29,7 +32,7 @@ import { firstIds, keyOf, type NamedSubject, panelOf } from './lines.ts';
 import { outlineQuery, type View } from './use-view.ts';
 import styles from './viewer.module.css';
 
-/** The search finds the others. */
+/** The maximum number of datasets, and of purchases, to list. The user reaches the others through the search. */
 const LISTED_MAX = 100;
 
 interface DialogProps {

@@ -1,4 +1,7 @@
-/** The least, mean and greatest value and the coverage of each series in the shown range. */
+/**
+ * The table of statistics below the viewer's charts.
+ * For each drawn series, it shows the minimum, mean, maximum, number of readings and coverage within the visible range.
+ */
 
 import { X } from 'lucide-react';
 import { useTexts } from '../../app/texts.ts';
@@ -57,7 +60,7 @@ export function Statistics({ view }: { readonly view: View }) {
   );
 }
 
-/** A coverage of 100 % must not hide that the data begins or ends within the range. */
+/** Adds a note if the data begins or ends within the visible range, because the coverage can still be 100% in that case. */
 function PartialData({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
   const words = useWords(view);

@@ -1,4 +1,4 @@
-/** Saves what the viewer shows, as a table or as a picture. */
+/** The export menu of the chart viewer. It saves the visible readings as a data file, or the charts as a PNG image. */
 import { FileDown } from 'lucide-react';
 import type { RefObject } from 'react';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
@@ -11,7 +11,9 @@ import { pictureOf } from './picture.ts';
 import { tablesOf, type View } from './use-view.ts';
 import { useWords } from './use-words.ts';
 
-/** `viewer` is the element that holds the panels. */
+/**
+ * Returns the menu, and an element that shows the export's progress or result. `viewer` is the element that contains the charts' canvases.
+ */
 export function useExport(view: View, viewer: RefObject<HTMLElement | null>, subtitle: string) {
   const t = useTexts('viewer');
   const ofReceived = useTexts('received');
@@ -41,7 +43,8 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
     const machines = view.selections.map(({ name }) => name);
     ofFleet.start({ name: view.own.name, machines, fromMs: Math.ceil(view.range.from), untilMs: Math.ceil(view.range.to), format });
   };
-  // Each subject has its own times and terms of use, so each gets its own file. A fleet's file has a column for the machine.
+  // Data that is being compared has its own times and terms of use, so it is exported to its own file.
+  // A fleet's machines share one file, with a column that names the machine.
   const tables = tablesOf(view);
   const items = view.isFleet
     ? entriesOf('fleet', null, exportMachines)

@@ -1,4 +1,8 @@
-/** Loads the readings and the periods of a range that may change with each turn of the wheel. */
+/**
+ * React hooks that load the readings and the delivery periods for the visible range of the chart viewer.
+ * The range changes very often while the user zooms, so the hooks send one request at a time and skip outdated ones.
+ * A subject is the data that is viewed, such as a dataset or a subscription.
+ */
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ViewerSubject } from '../../../core/operations/viewer.ts';
@@ -7,7 +11,7 @@ import { call } from '../../api/client.ts';
 import { keyOf } from './lines.ts';
 import type { Range } from './ranges.ts';
 
-/** Readings arrive without an event. */
+/** Live data is polled at this interval, because no event reports new readings. */
 export const REFRESH_MS = 5000;
 const CONTINUE_MS = 20;
 
@@ -31,7 +35,7 @@ function useLatest<Request, Value extends { readonly isComplete: boolean }>(
   return { result, isLoading: !isSent || result.isPlaceholderData || !(result.isError || result.data?.isComplete) };
 }
 
-/** A subject that fails hides no other. */
+/** Loads the readings of several subjects. If some fail, the others are still returned, together with the first error. */
 export function useReadings(requests: readonly RequestOf<'viewer.read'>[], polls: boolean) {
   return useLatest('readings', requests, polls, async (sent) => {
     const results = await Promise.allSettled(
@@ -50,7 +54,10 @@ export function useReadings(requests: readonly RequestOf<'viewer.read'>[], polls
   });
 }
 
-/** `machines` are those that a fleet's viewer shows. They have only findings. */
+/**
+ * Loads the delivery periods of a feed or subscription.
+ * For a fleet, it queries the shown `machines` instead, which return only findings, such as readings outside their limits.
+ */
 export function usePeriods(subject: ViewerSubject, machines: readonly ViewerSubject[], range: Range) {
   const subjects = subject.kind === 'feed' || subject.kind === 'subscription' ? [subject] : machines;
   const requests = subjects.map((each) => ({ subject: each, ...range }));

@@ -1,4 +1,9 @@
-/** Holds what the user has chosen in the viewer, and loads what that choice shows. */
+/**
+ * The state of the chart viewer.
+ * `useView` holds the user's choices, loads the readings for them, and returns the `View` that all the viewer's components use.
+ * A subject is something with readings, such as a dataset or a subscription, and its outline lists its series and their time span.
+ * The viewer has one main subject, `own`, and can draw other subjects for comparison.
+ */
 import { useQueries, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
@@ -14,33 +19,42 @@ import { firstIds, isLive, keyOf, type Line, type NamedSubject, type Selection, 
 import { namedRanges, overlaps, type RangeChoice, shifted, union } from './ranges.ts';
 import { REFRESH_MS, usePeriods, useReadings } from './use-readings.ts';
 
-/** About one for each pixel. */
+/** The number of intervals into which the visible readings are summarized, about one for each pixel. */
 const BUCKETS = 1200;
 
 export interface ViewOptions extends NamedSubject {
-  /** The latest periods. The viewer opens with them. */
+  /** The latest delivery periods of a feed or subscription. The viewer initially shows their time range. */
   readonly recent?: readonly { readonly startMs: number; readonly endMs: number; readonly state: string }[];
-  /** Returns the band of a table's series. Feeds and subscriptions bring their own. */
+  /**
+   * Returns the range of allowed values to shade for a series of a dataset or purchase.
+   * The series of feeds and subscriptions already carry such a range.
+   */
   readonly bandOf?: (series: ViewerSeries) => AskedRange | undefined;
-  /** What the viewer opens with. A fleet has no readings of its own, and compares its machines. */
+  /** The subjects to compare when the viewer opens. A fleet passes its machines here, because it has no readings of its own. */
   readonly firstCompared?: readonly Selection[];
 }
 
 interface Choices {
   readonly choice: RangeChoice;
-  /** Null shows the first series. */
+  /** The ids of the main subject's series to draw. Null selects the first few. */
   readonly ownIds: readonly string[] | null;
   readonly compared: readonly Selection[];
-  /** Whether compared data begins where the own data does. Null aligns it if it has no time in common with that. */
+  /**
+   * Whether compared data is shifted in time to start together with the main subject.
+   * If null, it is shifted only when none of it overlaps the main subject.
+   */
   readonly alignsStarts: boolean | null;
   readonly isLocalTime: boolean;
   /** Whether rows and exports also have the columns that are not drawn. */
   readonly allColumns: boolean;
-  /** A time in the period that is explained. */
+  /** A time within the delivery period whose explanation is open, or null. */
   readonly periodAtMs: number | null;
 }
 
-/** The query cache keeps the choices while another tab is open. It forgets them at the lock and for another profile. */
+/**
+ * Holds the user's choices for a subject. They are copied to the query cache, so they survive a switch of tabs.
+ * The cache is cleared when the app locks or the profile changes.
+ */
 function useChoices(subject: ViewerSubject, compared: readonly Selection[]) {
   const queries = useQueryClient();
   const key = keyOf(subject);
@@ -151,7 +165,7 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
     lines,
     readings: readings.result.data,
     periods: periods.result.data?.items ?? [],
-    /** By the key of each subject. */
+    /** The problems that were found in the visible periods, by the subject's key. */
     findings: periods.result.data?.findings ?? {},
     notInTable: recent.filter(({ state }) => state === 'not-in-table'),
     period: period.data ?? null,
@@ -172,7 +186,7 @@ function resolved({ subject, name, ids }: Selection, outline: ViewerOutline | un
 /** Returns a table for each subject of the view: its columns, and the request for its rows. */
 export function tablesOf({ selections, lines, allColumns, choice, range }: View) {
   const hasAll = allColumns || lines.length === 0;
-  // Only a range without limits holds the rows that have no time.
+  // For the choice "all", send no time limits, because any limit would exclude rows that have no time.
   const limits = (shift: number) => (choice === 'all' ? { from: null, to: null } : shifted(range, -shift));
   return selections
     .filter(({ ids }) => hasAll || ids.length > 0)

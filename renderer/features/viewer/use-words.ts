@@ -1,4 +1,7 @@
-/** Writes the places, ranges and values of a view in the user's language. */
+/**
+ * Formats the texts of the chart viewer in the user's language: values with their units, positions and ranges on the x-axis (times or row
+ * numbers), statistics, and a line's band, which is its range of allowed values.
+ */
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -33,7 +36,8 @@ export function useWords({ outline: { axis }, zone }: View) {
       const spread = band[0] === null || band[1] === null ? 0 : band[1] - band[0];
       const [low, high] = band.map((end) => (end === null ? null : withUnit(formatComputed(end, language, spread), unit)));
       const range = t(low === null ? 'band.atMost' : high === null ? 'band.atLeast' : 'band.between', { low, high });
-      // A fleet's range is that of its template, which an invited machine does not promise.
+      // A fleet's band is labelled as requested and not as promised, because it comes from the maker's template, which an invited machine
+      // does not promise to meet.
       return t(subject.kind === 'dataset' || subject.kind === 'fleet' ? 'band.asked' : 'band.promised', { range });
     },
     statistics({ trace }: Line): Record<(typeof statisticNames)[number], string> {

@@ -1,4 +1,8 @@
-/** Shows the readings of a source, feed, dataset, purchase, subscription or fleet (docs/manual/view.md). */
+/**
+ * The viewer, the app's interactive chart of readings (docs/manual/view.md). The same component shows every kind of subject: a source,
+ * feed, dataset, purchase, subscription or fleet. The user can zoom, choose series, compare other data, read statistics and rows, and
+ * export. An owner can also sell or share the visible selection.
+ */
 import { useQuery } from '@tanstack/react-query';
 import { ChartLine, Plus, Share2, Tag } from 'lucide-react';
 import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
@@ -23,11 +27,14 @@ import { outlineQuery, useView, type View, type ViewOptions } from './use-view.t
 import { useWords } from './use-words.ts';
 import styles from './viewer.module.css';
 
-/** What "Sell this view" sells. It never has the series of compared data. */
+/**
+ * The selection that "Sell this view" and "Share this view" pass to their dialogs.
+ * It never includes series that are only shown for comparison.
+ */
 export interface ViewForSale {
   readonly series: readonly ViewerSeries[];
   readonly range: Range;
-  /** Whether the range holds all rows, or cannot limit them because they have no times. */
+  /** True if the whole data is selected, or if its rows have no times and so cannot be limited by a range. */
   readonly hasAllRows: boolean;
 }
 

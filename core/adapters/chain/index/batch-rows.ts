@@ -1,4 +1,7 @@
-/** Keeps the rows of one transaction in memory. The events of a batch read and change the same few rows again and again. */
+/**
+ * A write-back cache for the rows of the local chain index during one SQLite transaction.
+ * A batch of events reads and changes the same few rows again and again, so the rows stay in memory, and their writes are delayed.
+ */
 
 const ROWS_MAX = 5000;
 
@@ -28,7 +31,10 @@ export class BatchRows {
     return row;
   }
 
-  /** The first `write` of a key runs later, with the newest row. Until then, only {@link get} finds the row. */
+  /**
+   * Caches a row. Only the first `write` that is passed for a key runs, at the next flush and with the row's newest value.
+   * Until then, {@link get} finds the row, but SQL queries do not.
+   */
   set<Row>(key: string, row: Row, write?: (newest: Row) => void): void {
     this.#rows.set(key, row);
     if (write !== undefined && !this.#writes.has(key)) this.#writes.set(key, () => write(this.#rows.get(key) as Row));

@@ -1,4 +1,7 @@
-/** The progress of a long catch-up. Windows ask for it, and commands and services print it. */
+/**
+ * Tracks the progress while the local chain index reads many blocks, for example at a member's first start.
+ * The app polls this progress, and commands and services print it as a percentage.
+ */
 import type { Clock } from '../../../base/ports.ts';
 import { say } from '../../../base/sentence.ts';
 import type { IndexStatus } from '../../../sharing/chain-index.ts';

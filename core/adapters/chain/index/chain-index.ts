@@ -1,6 +1,9 @@
 /**
- * The index of the chain (docs/spec/chain-index.md). It follows the final blocks, and answers lookups from its own tables.
- * Invariant: a lookup sees every block that was final when the lookup began. Only {@link ChainIndex.reading} relaxes this.
+ * The chain index: a local SQLite copy of the contracts' events, from which requests, offers and payments are looked up
+ * (docs/spec/chain-index.md). Before a lookup, the index "catches up" by fetching the new final blocks.
+ * Its cursor is the last block that it has stored. If the chain has lost stored blocks (a "loss"), the index rewinds.
+ * Invariant: a lookup sees every block that was final when the lookup began.
+ * Only {@link ChainIndex.reading}, in which several lookups share one catch-up, relaxes this.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -55,7 +58,7 @@ import { VerifiedEvents } from './verified-events.ts';
 
 export const indexFileName = 'chain-index.sqlite';
 
-/** How long a lagging node may take to catch up. After that, a shorter chain counts as a chain that went back. */
+/** How long a lagging node may take to catch up. If its chain is still shorter than ours after that, we treat the chain as rolled back. */
 const LAG_MS = 3000;
 /** For this long after our own transaction, a chain without that transaction's block is refused. */
 const OWN_BLOCK_MS = 60_000;
@@ -65,21 +68,25 @@ const EVENTS_AT_ONCE = 1000;
 const BUILD_POLL_MS = 100;
 
 export interface ReadingOptions {
-  /** Answer from the stored index if the chain is away or slow. {@link ChainIndex.status} then says how old the response is. */
+  /** Use the stored index if the chain is unreachable or slow. {@link ChainIndex.status} then says how old the data is. */
   readonly orOld?: boolean;
   /** Skip catching up if the index matched the chain this recently. */
   readonly freshMs?: number;
-  /** With `orOld`: during a long first build, fail as if the chain were away, instead of waiting. */
+  /**
+   * Applies with `orOld`. If the index is being built for the first time and that takes long, throw `CHAIN_UNREACHABLE` instead of waiting.
+   */
   readonly skipsBuild?: boolean;
 }
 
-/** A home whose documents follow from the chain, and so must hear of lost blocks (docs/spec/reconciliation.md). */
+/**
+ * A home whose stored documents are derived from the chain. The index notifies it if the chain loses blocks (docs/spec/reconciliation.md).
+ */
 export interface ChainDependent {
   /** The blocks on which the documents rely. They can be newer than the index. */
   readonly blocks: readonly BlockMark[];
-  /** Throws from a loss until the documents are stepped back. */
+  /** Throws if the chain has lost blocks and the documents have not yet been rolled back to match. */
   requireNoLoss(): void;
-  /** Called before the index drops blocks. `indexSeconds` is the time of its last one. */
+  /** Called before the index drops lost blocks. `indexSeconds` is the time of the last block in the index. */
   noteLoss(indexSeconds: number): Promise<void>;
   /** Called before a catch-up ends, with the accounts that its events concern. */
   noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void>;
@@ -87,15 +94,19 @@ export interface ChainDependent {
 
 interface Holder {
   readonly network: IndexedNetwork;
-  /** Whether a member may have traded. If not, a long first build skips the transactions. Services never need them. */
+  /**
+   * Whether the member may have traded before. If not, a long first build fetches blocks without their transactions.
+   * Services omit this method, because they never need the transactions.
+   */
   hasHistory?(): Promise<boolean>;
 }
 
 interface Reading extends ReadingOptions {
-  /** Nested readings share this object. `own` is the own block that was expected when the catch-up began. */
+  /** The state that nested calls of `reading` share. `own` is the block of our latest transaction when the catch-up began. */
   readonly shared: { isOver: boolean; own?: OwnBlock; caughtUp?: Promise<unknown>; waited?: Promise<void> | undefined };
 }
 
+/** The block that contains our latest transaction. Until `untilMs`, a chain without this block is refused. */
 interface OwnBlock {
   readonly number: number;
   readonly untilMs: number;
@@ -128,7 +139,7 @@ export class ChainIndex {
    * @param home The folder of the index's file. If it is null, the index is kept in memory.
    */
   constructor(provider: ChainProvider, held: Holder, home: string | null, clock = systemClock, dependent?: ChainDependent) {
-    // Only a network's own chain can prove a loss.
+    // Lost blocks are reported only on a network's own chain, because an external chain cannot prove the loss.
     this.#dependent = provider.follower === null ? undefined : dependent;
     this.#clock = clock;
     this.provider = provider;
@@ -143,7 +154,7 @@ export class ChainIndex {
 
   /** Fetches the new final blocks, and returns the newest one. @throws AppError `CHAIN_UNREACHABLE` */
   catchUp(): Promise<BlockMark> {
-    // Leave the caller's reading, so that listeners do not inherit it.
+    // Run outside the caller's `reading` context, so that listeners do not inherit it.
     this.#next ??= this.#readings.run(undefined, this.#mutex<BlockMark>, async () => {
       this.#next = undefined;
       try {
@@ -164,7 +175,11 @@ export class ChainIndex {
     return this.#next;
   }
 
-  /** Catches up for the reconciliation, which is the only reader after a loss. @throws AppError `CHAIN_UNREACHABLE` */
+  /**
+   * Catches up and returns the tables even though the chain has lost blocks.
+   * Only the reconciliation, which rolls back the home's documents, may read at that time.
+   * @throws AppError `CHAIN_UNREACHABLE`
+   */
   tablesDespiteLoss(): Promise<{ readonly tables: IndexTables; readonly head: BlockMark }> {
     return this.#mutex(async () => {
       try {
@@ -192,7 +207,10 @@ export class ChainIndex {
     this.#own = { number: Math.max(block, nowMs < this.#own.untilMs ? this.#own.number : 0), untilMs: nowMs + OWN_BLOCK_MS };
   }
 
-  /** Runs `work`, whose lookups share one catch-up. Use it for lists and screens, and not for steps that wait or decide. */
+  /**
+   * Runs `work`, and lets all its lookups share one catch-up. They may therefore miss the newest blocks.
+   * Use this for lists and screens, but not for steps that wait for the chain or make decisions.
+   */
   async reading<Result>(work: () => Promise<Result> | Result, options: ReadingOptions = {}): Promise<Result> {
     const outer = this.#reading;
     const reading = { shared: { isOver: false }, ...outer, ...options };
@@ -228,8 +246,8 @@ export class ChainIndex {
   }
 
   /**
-   * Returns the requests whose words match their hash. `isMatch` is slow, so its verdicts are stored.
-   * Pass only lists that are the same for all members. Otherwise the stored verdicts would show which requests are the member's.
+   * Returns the requests whose JSON description (`words`) matches their hash. `isMatch` is slow, so its results are stored.
+   * Pass only lists that are the same for all members. Otherwise the stored results would reveal which requests are the member's.
    */
   withMatchingWords(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
     return this.read((tables) =>
@@ -260,7 +278,7 @@ export class ChainIndex {
     return this.read((tables) => tables.payments(filter, page));
   }
 
-  /** Returns the equal payments of each day as one, oldest first. */
+  /** Returns the payments, oldest first. Equal payments of the same day are merged into one entry with a count. */
   dailyPayments(filter: PaymentFilter): Promise<TradePayment[]> {
     return this.read((tables) => tables.dailyPayments(filter));
   }
@@ -282,8 +300,8 @@ export class ChainIndex {
   }
 
   /**
-   * Whether a new member's long first build is under way. That catch-up has already looked for lost blocks.
-   * The member need not wait for its end to enrol and to make a delegate, which the app needs for sources.
+   * Whether this is a new member whose index is still in a long first build. That build has already checked for lost blocks. So the member
+   * need not wait for it to enrol, or to create the delegate (a home without the recovery phrase) that the app needs for sources.
    */
   async isJoining(): Promise<boolean> {
     if (this.#held.hasHistory === undefined || this.provider.follower === null || this.#store.progress.checkedAtMs !== null) return false;
@@ -298,12 +316,15 @@ export class ChainIndex {
     return (await createEthersChainReader(this.provider, contracts, chain.confirmations).entity(pseudonym)) !== null;
   }
 
-  /** Fetches the hashes that other members' early events lack. Storing them would show what the member looks at. */
+  /**
+   * Fills in the hashes of events whose blocks were first read without transactions.
+   * The hashes are not stored, because that would reveal which events the member has viewed.
+   */
   withTransactions<Event extends StoredEvent>(events: readonly Event[]): Promise<Event[]> {
     return withHashes(this.provider.follower, events).catch((error: unknown) => Promise.reject(failureOf(error)));
   }
 
-  /** Catches up as needed, and then looks into the tables. @throws AppError `CHAIN_UNREACHABLE` */
+  /** Catches up if necessary, and then runs `read` on the tables. @throws AppError `CHAIN_UNREACHABLE` */
   async read<Result>(read: (tables: IndexTables, cursor: BlockMark) => Result): Promise<Result> {
     await this.#caughtUp();
     for (let faults = 0; ; await this.catchUp()) {
@@ -319,8 +340,8 @@ export class ChainIndex {
   }
 
   /**
-   * Asks a contract for state that does not follow from events. A reading reuses the response until a new event concerns `subject`.
-   * The responses stay in memory, because on disk they would show which accounts are the member's.
+   * Queries a contract for state that cannot be derived from events. Within {@link reading}, the response is cached until a new event
+   * concerns `subject`. The cache stays in memory, because on disk it would reveal which accounts are the member's.
    */
   async remembered<Result>(subject: Hex | bigint, question: string, ask: () => Promise<Result>): Promise<Result> {
     if (!this.isReading) return ask();
@@ -345,7 +366,7 @@ export class ChainIndex {
     return reading?.shared.isOver ? undefined : reading;
   }
 
-  /** Opens the store at its first use. If the store is of another network, it starts again. */
+  /** Opens the store at its first use. A store that belongs to another network is replaced with an empty one. */
   get #store(): IndexStore {
     if (this.#isClosed) throw indexClosed();
     const { network } = this;
@@ -360,7 +381,7 @@ export class ChainIndex {
     this.#opened = undefined;
   }
 
-  /** Starts an empty store if `error` comes from the present one. Returns false for any other error. */
+  /** Replaces the store with an empty one if `error` reports damage or a disk failure. Returns false for any other error. */
   #replaceAfter(error: unknown): boolean {
     const fault = faultOf(error);
     if (fault === undefined) return false;
@@ -389,7 +410,7 @@ export class ChainIndex {
     return shared.waited;
   }
 
-  /** Waits only for a short catch-up. */
+  /** Returns true as soon as the catch-up turns out to be long. Otherwise waits for its end, and returns false. */
   async #turnsOutLong(caughtUp: Promise<unknown> | undefined): Promise<boolean> {
     caughtUp?.catch(() => undefined); // the status shows the failure of a long one
     while (!this.#building?.isLong) if ((await Promise.race([caughtUp, delay(BUILD_POLL_MS, 'late')])) !== 'late') return false;
@@ -408,7 +429,7 @@ export class ChainIndex {
     }
   }
 
-  /** Gives a lagging node time, and tries the other nodes. Builds a damaged index again, once. */
+  /** Catches up. If a node lags, retries for a while with the other nodes. If the index is damaged, rebuilds it once. */
   async #followPatiently(): Promise<BlockMark> {
     const isLag = (error: unknown) => {
       if (error instanceof NodeBehind) this.provider.askAnother();
@@ -439,7 +460,8 @@ export class ChainIndex {
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
     if (hasLost && this.provider.follower !== null && !isHeadProved) {
-      // The cursor can be newer than the sealed anchor. Only a new block proves that the chain has lost it.
+      // Demand a fresh block before accepting the loss.
+      // The cursor can be newer than the last verified block that the home has stored (the anchor), so an old block proves nothing.
       await this.provider.follower.freshFromNow();
       return this.#follow(mayGoBack, true);
     }
@@ -488,7 +510,10 @@ export class ChainIndex {
     return head;
   }
 
-  /** Keeps the member's own history complete, also offline. It treats all offers alike, so it does not show which are the member's. */
+  /**
+   * Stores the missing hashes of the earlier events to which new offers refer, so the member's own history is complete offline too.
+   * This is done for all offers, so the file does not reveal which are the member's.
+   */
   async #completeHistories(store: IndexStore, events: readonly StoredEvent[]): Promise<void> {
     if (!store.progress.skipsUpTo || this.#held.hasHistory === undefined) return;
     const completed = await withHashes(this.provider.follower, unreadBehind(store.tables, events));
@@ -548,7 +573,7 @@ export class ChainIndex {
   }
 }
 
-/** If no node shows the deployment, returns the network's first block. */
+/** Returns the block in which a market was deployed, or the network's first block if no node reports the deployment. */
 async function deploymentBlock(provider: ChainProvider, address: Hex): Promise<number> {
   const topics = abiOf('tradeMarket').encodeFilterTopics('Deployed', []);
   const [deployed] = await findLogs(provider, { address, topics }, (logs) => logs.length > 0);

@@ -1,4 +1,8 @@
-/** Records which events concern an account or id. A page of them costs the same at any age. All values are keys of shared texts. */
+/**
+ * The table `concern` of the local chain index, which links each subject (an account, or the id of a request, offer or dataset) to the
+ * events about it. With this table, reading a page of a subject's events stays fast however long its history is.
+ * Subjects and event names appear here as integer keys (see `SharedTexts`), and `seq` is an event's position on the chain.
+ */
 import type { IndexFile } from './index-file.ts';
 
 export const concernsSchema =
@@ -20,7 +24,10 @@ const among = 'IN (SELECT value FROM json_each(?))';
 
 export class Concerns {
   readonly #file: IndexFile;
-  /** Each count is made once, and then follows the new rows. On disk, it would show which accounts belong together. */
+  /**
+   * Cached event counts, which are queried once and then updated as rows are added.
+   * They stay in memory, because on disk they would reveal which accounts belong to the same member.
+   */
   readonly #counts = new Map<string, Count>();
   readonly #counted = new Set<number>();
 
@@ -41,7 +48,7 @@ export class Concerns {
     return this.#file.rows(sql, subject, name, before, limit).map(({ seq }) => Number(seq));
   }
 
-  /** Returns the positions of the newest matching events, and the number of all. */
+  /** Returns the positions of the newest matching events, and the total number of matches. */
   newest({ subjects, hasName }: ConcernFilter, limit: number, before?: number): { positions: number[]; total: number } {
     const pairs = [...new Set(subjects)].flatMap((subject) =>
       [...this.#namesOf(subject)].filter(hasName).map((name) => ({ subject, name })),

@@ -1,4 +1,7 @@
-/** Repeats in the index what each event did in its contract. The rules mirror contracts/TradeMarket.sol. */
+/**
+ * Updates the local chain index for each contract event. For example, the event `Bought` marks an offer as sold. The index thus knows the
+ * state of requests, offers and payments without calling the contracts. The rules must mirror contracts/TradeMarket.sol.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import { type DatasetUse, depositOf, saleStates } from '../../../sharing/trade/market.ts';
 import type { StoredEvent } from './final-events.ts';
@@ -6,7 +9,7 @@ import { IndexDamaged } from './index-file.ts';
 import type { IndexTables, OfferSubjects } from './index-tables.ts';
 import { subjectOf } from './row-codec.ts';
 
-/** What an event concerns. */
+/** The ids and accounts that an event is about. */
 export type Subjects = Partial<OfferSubjects>;
 
 export const unusedDataset: DatasetUse = { running: 0, sold: false, exclusiveUntil: 0n };
@@ -20,13 +23,14 @@ export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] 
   const subjects = effectOf(tables, event);
   const { offerId, requestId, datasetId, owner, buyer } = subjects;
   for (const subject of [offerId, owner, buyer]) if (subject !== undefined) tables.addConcern(subject, event);
-  // A request and a dataset find these events through the table of offers, which saves six rows for each sale.
+  // An offer's events are not linked to its request and dataset.
+  // Lookups find them through the table of offers, which saves six rows for each sale.
   const isOfOffer = offerId !== undefined && event.contract === 'tradeMarket';
   for (const subject of [requestId, datasetId].filter((id) => id !== undefined))
     if (isOfOffer) tables.noteChange(subject);
     else tables.addConcern(subject, event);
   if (event.event !== 'Closed') return [subjects];
-  // An open offer has the deadline of its request.
+  // An open offer expires with its request, so closing the request moves the offer's deadline too.
   const open = tables.offers({ requestId, states: ['open'] }).items;
   for (const offer of open) tables.updateOffer({ ...offer, dueAt: BigInt(event.block.seconds) });
   return [subjects, ...open];
@@ -98,7 +102,10 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
   }
 }
 
-/** For version 1, the index keeps only the parties and the payments. The states are read from the contract. */
+/**
+ * Applies an event of the older, version 1 market.
+ * The index keeps only its parties and payments, and the states are read from the contract.
+ */
 function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>): Subjects {
   if (event.event === 'RequirementPublished') tables.putItem('firstPublisher', event.args.requestId, event.args.publisher);
   if (event.event === 'OfferMade') {

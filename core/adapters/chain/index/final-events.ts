@@ -1,4 +1,7 @@
-/** Which events the index holds, and the port through which it gets them. */
+/**
+ * Defines which contract events the local chain index stores, and decodes them from the logs of final blocks.
+ * The index gets these logs through the interface `EventSource`.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import { allRecords, noContract } from '../../../sharing/chain.ts';
@@ -22,7 +25,7 @@ export interface Header extends BlockMark {
 
 type IndexedContract = TimelineEntry['contract'];
 
-/** A decoded event with its place on the chain. */
+/** A decoded event with its position on the chain. */
 export type StoredEvent = {
   [Contract in IndexedContract]: {
     [Name in keyof ContractEvents[Contract]]: {
@@ -66,7 +69,10 @@ export interface EventSource {
   batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsUpTo?: number): Promise<Batch>;
 }
 
-/** Stands for both hashes of an event whose block was read without its transactions. It never leaves the index. */
+/**
+ * The placeholder for the block hash and the transaction hash of an event whose block was read without its transactions.
+ * Code outside the index never sees it.
+ */
 export const unreadHash: Hex = '0x';
 
 /** The node lacks a block that it, or another node, has shown before. */
@@ -77,7 +83,10 @@ const skippedEvents = ['ReadingsProved', 'Deployed', 'EIP712DomainChanged'];
 /** A block would need 400 million gas for this many logs. */
 export const LOGS_IN_BLOCK_MAX = 2 ** 20;
 
-/** Returns a number that orders logs as the chain does. A new market's events therefore fit between the stored ones. */
+/**
+ * Returns a number that orders logs as the chain does.
+ * If a market is added later, its events therefore sort correctly among the stored ones.
+ */
 export function positionOf(block: number, logIndex = 0): number {
   return block * LOGS_IN_BLOCK_MAX + logIndex;
 }

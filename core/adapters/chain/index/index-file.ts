@@ -1,12 +1,17 @@
-/** Opens the index's SQLite file, and detects damage. The file is a cache, so it is replaced instead of repaired. */
+/**
+ * Opens the SQLite file of the chain index, the local copy of the contracts' events, and detects damage.
+ * The file is only a cache, so a damaged file is replaced instead of repaired.
+ */
 
 import { closeSync, openSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 
-/** Closing the file rounds its modification time to a multiple of this step. */
+/**
+ * Closing the file rounds its modification time to a multiple of this step. The next start takes such a time as the sign of a clean close.
+ */
 const CLOSED_STEP_MS = 100_000;
-/** A checkpoint changes the file at most this long after the last write to the log. */
+/** SQLite's checkpoint changes the file at most this long after the last write to the write-ahead log. */
 const CHECKPOINT_MS = 60_000;
 
 /** SQLite's result codes for a file with wrong content: ERROR (such as a missing table), CORRUPT, CONSTRAINT and NOTADB. */
@@ -28,8 +33,9 @@ export function removeIndexFile(path: string): void {
 }
 
 /**
- * A full check takes too long for every start. SQLite survives a crash, so only a copy or another program's change needs one.
- * The file stores its `identity`, which a copy does not have. Exact times would not do, because Windows updates them late.
+ * Finds out how the file was last used, because a full integrity check takes too long for every start. SQLite survives a crash, so only a
+ * file that was copied, or changed by another program, needs the check. `identity` is a hash of the inode number. It is stored in the file,
+ * and does not match in a copy. We cannot compare exact modification times, because Windows updates them late.
  */
 function tracesOf(path: string): { wasClosed: boolean; hasCrashed: boolean; identity: number } {
   const { mtimeMs, ino } = statSync(path, { bigint: true });

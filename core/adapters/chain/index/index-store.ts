@@ -1,6 +1,7 @@
 /**
- * The stored index: its tables and its cursor.
- * Invariant: the tables hold exactly the events up to the cursor, because one transaction writes both. Only a new market may lag.
+ * Stores the chain index, the local copy of the contracts' events, together with its cursor, the last block that it has read.
+ * Invariant: the tables hold exactly the events up to the cursor, because one transaction writes both.
+ * The only exception is a newly added market, whose earlier events are filled in afterwards.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { applyEvent, type Subjects } from './event-effects.ts';
@@ -49,7 +50,7 @@ export class IndexStore {
     return this.#progress;
   }
 
-  /** Whether all stored events belong to the network. It may have further markets. */
+  /** Whether all stored events belong to `network`. The network may also have markets that are not stored yet. */
   isOf(network: IndexedNetwork): boolean {
     const { source, markets } = this.#progress;
     return source === sourceOf(network) && markets.every((market, place) => network.markets[place]?.address === market);
@@ -114,8 +115,10 @@ export class IndexStore {
   }
 }
 
+/** Returns a text that identifies the chain and contracts from which an index is built. */
 function sourceOf(network: IndexedNetwork): string {
-  // An index from a single node may hold a lie, so it ends when nodes must agree.
+  // Part of the identity, so the index is rebuilt once the network requires several nodes to agree.
+  // Events that came from a single node may be false.
   const isAgreed = (network.agreement ?? 1) > 1;
   return JSON.stringify([network.chain.chainId, isAgreed, ...contractsOf({ ...network, markets: [] })]);
 }

@@ -1,6 +1,7 @@
 /**
- * The tables of the index: the events, the state that follows from them, and the lookups.
- * The tables hold the events of all members alike, so they do not show whose home they are in.
+ * The SQLite tables of the chain index, and the queries on them. They hold the contracts' events, and the requests, offers and payments
+ * that are derived from these events. "Version 1" and "version 2" refer to the older and the current market contract.
+ * The tables hold the events of all members alike, so the file does not reveal which member it belongs to.
  */
 
 import type { SQLInputValue } from 'node:sqlite';
@@ -38,7 +39,10 @@ CREATE TABLE paid (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX paid_payer ON paid (payer)`;
 
-/** Upgrades the index of release 0.2.0. A rebuild would keep a node's services away, and leave an offline member without lists. */
+/**
+ * Upgrades the index of release 0.2.0 in place.
+ * During a rebuild, a node's services would be unavailable, and an offline member would see no lists.
+ */
 const fromFormat4 = `${countsSchema};
 INSERT INTO pair SELECT owner, buyer, COUNT(*) FROM offer GROUP BY owner, buyer;
 INSERT INTO paid SELECT request.id, seconds - seconds % 86400 AS day, payer, payee, wei, COUNT(*)
@@ -101,7 +105,7 @@ export interface OfferSubjects {
 export interface SaleGroup {
   readonly request: IndexedRequest;
   readonly state: SaleState;
-  /** One entry for each offer: the period that it delivers, or null. */
+  /** One entry for each offer: the feed period that it delivers, or null if it is not a feed's delivery. */
   readonly periods: readonly (number | null)[];
 }
 
@@ -110,7 +114,10 @@ export interface PriceTotal {
   readonly wei: bigint;
 }
 
-/** The items that are looked up only by their id. The scope of a use is its market, and that of prices is the side. */
+/**
+ * The kinds of rows in the key-value table `item`. Some keys also have a scope: the market for `use`, and "to" or "from" for `prices`.
+ * The names that begin with "first" belong to the version 1 market.
+ */
 interface Items {
   readonly progress: Progress;
   readonly use: DatasetUse;
@@ -132,7 +139,7 @@ export class IndexTables {
   readonly #texts: SharedTexts;
   readonly #batch = new BatchRows();
   readonly #concerns: Concerns;
-  /** The subjects of {@link revisionOf}. */
+  /** A change counter for each account or id that was passed to {@link revisionOf}. */
   readonly #revisions = new Map<Hex, number>();
 
   constructor(path: string | null) {
@@ -185,7 +192,7 @@ export class IndexTables {
     return this.#found('offer', this.#offerConditions(filter), page);
   }
 
-  /** Oldest first. Reads no offer's body. */
+  /** Returns the ids of the matching offers, oldest first, without decoding the offers. */
   offerIds(filter: OfferFilter): bigint[] {
     const { where, values } = whereOf(this.#offerConditions(filter));
     return this.file
@@ -199,7 +206,10 @@ export class IndexTables {
     return Object.fromEntries(rows.map(({ state, total }) => [state, total]));
   }
 
-  /** Reads no offer's body, because the owner of many feeds sells a million times a year. */
+  /**
+   * Lists an owner's finished sales, grouped by request and state.
+   * It decodes no offer, because the owner of many feeds sells a million times a year.
+   */
   *endedSales(owner: Hex): Generator<SaleGroup> {
     const sql = 'SELECT request, json_group_array(period) AS periods FROM offer WHERE owner = ? AND state = ? GROUP BY request';
     for (const state of ['paid', 'at-fault', 'no-verdict'] as const)
@@ -227,7 +237,10 @@ export class IndexTables {
     };
   }
 
-  /** Counts the same prices for each day in UTC. SQLite's integers are too small for a sum of wei. */
+  /**
+   * Groups an account's received or paid prices by UTC day and amount, and counts each group.
+   * The caller adds them up, because SQLite's integers are too small for a sum of wei.
+   */
   dailyPrices(side: 'to' | 'from', account: Hex, [since, before]: readonly [number, number] = ALL_TIME): PaidPrices[] {
     const sinceSeconds = Math.min(before, Math.ceil(since / DAY_SECONDS) * DAY_SECONDS);
     const beforeSeconds = Math.max(sinceSeconds, before - (before % DAY_SECONDS));
@@ -250,7 +263,7 @@ export class IndexTables {
     }));
   }
 
-  /** Returns an account's newest paid offers, without passing its older ones. */
+  /** Returns an account's newest paid offers, without scanning its older ones. */
   newestPaid(side: 'to' | 'from', account: Hex, limit: number, within: readonly [number, number] = ALL_TIME): IndexedOffer[] {
     const sql = `SELECT body FROM payment WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ?
       ORDER BY seconds DESC, seq DESC LIMIT ?`;
@@ -285,7 +298,7 @@ export class IndexTables {
     return this.#bodies(`SELECT body FROM daily WHERE ${where} ORDER BY seconds`, ...values);
   }
 
-  /** With `before`, the page begins below that position. */
+  /** Returns a page of matching events, newest first. With `before`, the page begins below that position. */
   events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}, before?: number): Found<StoredEvent> {
     const names = this.#keys(filter.names);
     const except = this.#keys(filter.except);
@@ -296,13 +309,19 @@ export class IndexTables {
     return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset))), total };
   }
 
-  /** Returns the events of one name that concern `subject`, oldest first. A request or dataset lacks its offers' events here. */
+  /**
+   * Returns the events of one name that concern `subject`, oldest first.
+   * For a request or dataset, the events of its offers are not included.
+   */
   named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint, afterBlock = -1): Extract<StoredEvent, { event: Name }>[] {
     const sql = 'SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? AND seq >= ? ORDER BY seq';
     return this.#bodies(sql, this.#key(subject), this.#texts.find(name), positionOf(afterBlock + 1));
   }
 
-  /** Returns the block time of a dataset's record. After a split of the PKG, an id can have two records, and the first one counts. */
+  /**
+   * Returns the block time of a dataset's record.
+   * After the key service (PKG) has been split among authorities, a dataset can have two records, and the first one counts.
+   */
   recordedSeconds(datasetId: Hex): number | null {
     return this.named('DataRecorded', datasetId)[0]?.block.seconds ?? null;
   }
@@ -345,7 +364,7 @@ export class IndexTables {
     );
   }
 
-  /** A stored request keeps its position. */
+  /** Inserts or updates a request. An update does not change its position. */
   putRequest(request: IndexedRequest, position: number | null = null): void {
     const { requestId, market, buyer, deadline, exclusiveUntil } = request;
     const sql = `INSERT INTO request VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -355,7 +374,7 @@ export class IndexTables {
     this.#batch.set(`request ${keys[0]}`, request);
   }
 
-  /** A stored offer keeps its position. */
+  /** Inserts or updates an offer. An update does not change its position. */
   putOffer(offer: IndexedOffer, position: number | null = null): void {
     const { offerId, market, requestId, datasetId, owner, buyer } = offer;
     const sql = `INSERT INTO offer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
@@ -458,7 +477,8 @@ export class IndexTables {
   }
 
   #offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive, isDelivery }: OfferFilter): Condition[] {
-    // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
+    // Use the SQL index `offer_state` only if no other filter narrows the search, because it covers the whole network.
+    // It is defined on `lower(state)`, so SQLite uses it only for that expression.
     const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
     return [
       [`owner ${among}`, this.#keys(owners)],

@@ -1,4 +1,7 @@
-/** Implements {@link ChainReader} with the index. State that does not follow from events is read from the contracts. */
+/**
+ * Implements {@link ChainReader}, which looks up members and dataset records, with the local index of the chain's events.
+ * State that cannot be derived from events is read from the contracts.
+ */
 import { allRecords } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { createEthersChainReader } from '../ethers-chain-reader.ts';
@@ -13,7 +16,8 @@ export function indexedChainReader(index: ChainIndex): ChainReader {
     ...direct,
     async entity(pseudonym) {
       if (await index.isJoining()) return direct.entity(pseudonym);
-      // The registry of a split PKG has adopted the earlier members without events.
+      // When the key service (PKG) was split among authorities, a new registry took over the existing members without emitting events.
+      // So we must ask the contract.
       if (isSplit) return index.remembered(pseudonym, 'entity', () => direct.entity(pseudonym));
       return index.read((tables) => tables.item('entity', subjectOf(pseudonym)) ?? null);
     },

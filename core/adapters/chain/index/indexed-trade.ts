@@ -1,4 +1,7 @@
-/** Implements the readers of version 2 markets with the index. Only balances and proofs of readings are read from the contract. */
+/**
+ * Reads requests and offers of the current (version 2) market contracts from the local index of the chain's events.
+ * Only balances and proofs of readings are read from the contracts, because the index does not hold them.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import { noContract } from '../../../sharing/chain.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';

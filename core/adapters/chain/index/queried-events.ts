@@ -1,4 +1,7 @@
-/** Fetches the events of an external chain with `eth_getLogs`. */
+/**
+ * Fetches contract events for the local chain index from an external chain, which is a blockchain that Vouchsafe does not run.
+ * It calls `eth_getLogs` for one batch of blocks at a time, and adapts the batch size to what the node can handle.
+ */
 import { isError, makeError, toQuantity } from 'ethers';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
@@ -11,7 +14,7 @@ import { type Batch, type BlockMark, type EventSource, type Header, indexedTopic
 /** A batch doubles while it has fewer than half this many events, and halves when it has more. */
 const BATCH_EVENTS = 1000;
 const FIRST_BATCH_BLOCKS = 256;
-/** A timeout halves a batch of more than this many blocks. With fewer blocks, it means that the node does not answer. */
+/** If a batch of more than this many blocks times out, we halve it. If a smaller batch times out, we treat the node as unreachable. */
 const SLOW_BLOCKS_MIN = 64;
 /** After a refusal, this many batches pass before a larger one is tried. */
 const BATCHES_AFTER_REFUSAL = 16;
@@ -82,7 +85,8 @@ export class QueriedEvents implements EventSource {
     else if (to < head.number && --this.#batchesUntilGrowth < 0 && logs.length < BATCH_EVENTS / 2)
       this.#blocks = Math.min(2 * this.#blocks, LOG_BLOCKS_MAX);
 
-    // A node that lacks the end of a range leaves its events out without saying so. It does refuse an unknown block hash.
+    // Check that the node has the range's last block.
+    // A lagging node silently omits the events that it lacks, but it does refuse an unknown block hash.
     const end = to === head.number ? head : await this.#header(to);
     const last = logs.filter(({ blockNumber }) => blockNumber === to);
     if (last.some(({ blockHash }) => blockHash !== end.hash)) throw new NodeBehind();

@@ -1,6 +1,7 @@
 /**
- * Encodes the value of a row in few bytes. Each part is a tag and a number, and some tags are followed by content.
- * Texts, ids and lists of field names are replaced by their keys in {@link SharedTexts}. Hashes rarely repeat, so they stay in the row.
+ * A compact binary encoding for the rows of the chain index, the local SQLite copy of the contracts' events. Each value begins with a type
+ * tag and a number, and some tags are followed by content. Texts, ids and lists of field names are replaced by their integer keys in
+ * {@link SharedTexts}. Hashes rarely repeat, so they stay in the row.
  */
 import { crc32 } from 'node:zlib';
 import { assert } from '../../../base/assert.ts';
@@ -11,7 +12,10 @@ import type { SharedTexts } from './shared-texts.ts';
 const tags = { constant: 0, number: 1, bigint: 2, hash: 3, text: 4, sharedBigint: 5, list: 6, object: 7 };
 const TAGS = 8;
 const constants: readonly unknown[] = [null, false, true];
-/** This constant is followed by a list of numbers as one text. All offers of a dataset have the same summaries. */
+/**
+ * Marks a list of numbers that is stored as one shared text.
+ * It is used for an offer's `summaries`, which are the same in all offers of a dataset.
+ */
 const SHARED_LIST = constants.length;
 /** A row starts with a checksum, because SQLite does not notice changed bytes inside a value. */
 const CHECKSUM_BYTES = 4;
@@ -21,7 +25,7 @@ export function subjectOf(id: Hex | bigint): Hex {
   return typeof id === 'bigint' ? `0x${id.toString(16).padStart(64, '0')}` : (id.toLowerCase() as Hex);
 }
 
-/** Takes plain data whose numbers are integers of at least 0. */
+/** Encodes a row. The row must be plain data, and its numbers must be non-negative integers. */
 export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
   const bytes: number[] = new Array(CHECKSUM_BYTES).fill(0);
 
@@ -70,7 +74,7 @@ export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
   return encoded;
 }
 
-/** @throws IndexDamaged */
+/** Verifies a row's checksum, and decodes the row. @throws IndexDamaged */
 export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
   const bytes = stored instanceof Uint8Array ? Buffer.from(stored.buffer, stored.byteOffset, stored.length) : Buffer.alloc(0);
   if (bytes.length <= CHECKSUM_BYTES || bytes.readUInt32BE() !== crc32(bytes.subarray(CHECKSUM_BYTES)))

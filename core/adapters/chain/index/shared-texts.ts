@@ -1,10 +1,13 @@
-/** Stores each id, name and description once. Rows refer to it by a small number, its key. */
+/**
+ * A string table that keeps the local chain index small.
+ * Each id, name and description is stored once, and the rows of other tables refer to it by an integer key.
+ */
 import { hash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { isHex } from '../../../base/bytes.ts';
 import { IndexDamaged, type IndexFile } from './index-file.ts';
 
-/** `digest` finds a text, and is also its checksum. */
+/** `digest` is a short hash of the text. It is used to look the text up, and as its checksum. */
 export const sharedTextsSchema = `
 CREATE TABLE text (key INTEGER PRIMARY KEY, digest INTEGER, hex INTEGER, bytes BLOB) STRICT;
 CREATE INDEX text_digest ON text (digest)`;
@@ -13,7 +16,10 @@ CREATE INDEX text_digest ON text (digest)`;
 const UNKNOWN = 0;
 const CACHED_CHARACTERS_MAX = 1_000_000;
 
-/** A description is too short to repeat itself, so the compression starts with the usual phrases of requests and offers. */
+/**
+ * The compression dictionary, which holds the usual phrases of requests and offers.
+ * A single description is too short to compress well without it.
+ */
 const usualPhrases = [
   '{"version":2,"title":"","slots":[{"asks":"time","kind":"time","claims":[{"fact":"values","atLeast":""},{"fact":"span","atLeast":""}]},',
   '{"asks":"","kind":"number","claims":[{"fact":"least","atLeast":"0"},{"fact":"greatest","atMost":""}],"unit":""}],"keywords":[],',
@@ -23,14 +29,14 @@ const usualPhrases = [
   '"delivery":{"version":1,"listing":"0x","period":,"from":100000,"to":100000,"columns":"0x","units":[""]},',
   '"rounding":{"count":0,"time":null,"columns":""}}',
 ];
-/** Each call allocates its buffers, so they are small. */
+/** The buffer sizes are small, because zlib allocates new buffers for each text. */
 const compression = { dictionary: Buffer.from(usualPhrases.join('')), windowBits: 12, memLevel: 4, chunkSize: 1024 };
 
 export class SharedTexts {
   readonly #file: IndexFile;
   readonly #keys = new Map<string, number>();
   readonly #texts = new Map<number, string>();
-  /** There are few lists of field names. Joining and splitting them for each row would be slow. */
+  /** Caches the few distinct lists of field names, because joining and splitting them for each row would be slow. */
   readonly #fields = new Map<number, readonly string[]>();
   #cachedCharacters = 0;
 
@@ -38,7 +44,7 @@ export class SharedTexts {
     this.#file = file;
   }
 
-  /** Returns a text's key. Writes nothing, because a lookup must leave no trace in the file. */
+  /** Returns a text's key, or `UNKNOWN`. Writes nothing, because the file must not reveal what the member has looked up. */
   find(text: string): number {
     const cached = this.#keys.get(text);
     if (cached !== undefined) return cached;
@@ -100,7 +106,9 @@ export class SharedTexts {
   }
 }
 
-/** With a CRC, a member could publish many texts with one digest, and slow down every index. */
+/**
+ * Uses SHA-256 instead of a CRC. With a CRC, a member could publish many texts that have the same digest, and slow down everyone's index.
+ */
 function digestOf(text: string): number {
   return Number.parseInt(hash('sha256', text).slice(0, 11), 16);
 }

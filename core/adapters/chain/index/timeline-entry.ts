@@ -3,7 +3,10 @@ import { getAddress } from 'ethers';
 import type { TimelineEntry } from '../../../sharing/timeline.ts';
 import type { StoredEvent } from './final-events.ts';
 
-/** Addresses get their checksum, and a struct becomes the JSON list of its fields. Scripts rely on both. */
+/**
+ * Formats each argument of the event as text. Addresses get their mixed-case checksum, and a struct becomes the JSON list of its fields.
+ * Users' scripts rely on both.
+ */
 export function timelineEntry({ event, contract, block, transactionHash, args }: StoredEvent): TimelineEntry {
   const fields = Object.entries(args).map(([name, value]) => {
     const shown = name === 'words' ? value : listed(value);

@@ -1,4 +1,7 @@
-/** Fetches the hashes that a long first build has skipped (docs/spec/chain-index.md, "Building"). */
+/**
+ * Fetches the block and transaction hashes that events in the local chain index lack. When the index is first built from a long chain, it
+ * may read blocks without their transactions, and then stores a placeholder for these hashes (docs/spec/chain-index.md, "Building").
+ */
 import { logsOf } from '../../../ledger/linked-block.ts';
 import type { Follower } from '../verified/follower.ts';
 import { NodeBehind, positionOf, type StoredEvent, unreadHash } from './final-events.ts';
@@ -15,12 +18,15 @@ async function fetchHashes<Event extends StoredEvent>(follower: Follower, event:
   const linked = await follower.block(block.number);
   const logs = linked === null ? [] : logsOf(linked, (await follower.verifier()).keccak256);
   const log = logs.find(({ logIndex }) => positionOf(block.number, logIndex) === position);
-  // After a restore of the network, a later block can have this number.
+  // Compare the times, because a different block can have this number after the network was restored from a backup.
   if (log?.timestampSeconds !== block.seconds) throw new NodeBehind();
   return { ...event, block: { ...block, hash: log.blockHash }, transactionHash: log.transactionHash };
 }
 
-/** Returns the publications and records without hashes that the offers among `events` bring into their parties' history. */
+/**
+ * For each offer among `events`, finds the earlier events that published its request and recorded its dataset.
+ * Returns those that still lack their hashes.
+ */
 export function unreadBehind(tables: IndexTables, events: readonly StoredEvent[]): StoredEvent[] {
   const found = new Map<number, StoredEvent>();
   for (const { event, args } of events) {

@@ -1,4 +1,7 @@
-/** Takes the events of a network's own chain from all receipts of every verified block, so no node can omit one. */
+/**
+ * Fetches contract events for the local chain index from a network's own chain. It takes them from the complete receipts of every block, so
+ * no node can omit an event. The `Follower`, our light client, verifies the blocks.
+ */
 
 import type { Hex } from '../../../base/bytes.ts';
 import type { Anchor, HashedHeader, LinkedBlock } from '../../../ledger/chain-verifier.ts';

@@ -1,4 +1,7 @@
-/** Asks all nodes for a hint at once, because one node's refusal must not end a step (docs/spec/verified-reads.md, R13). */
+/**
+ * Sends a call to all chain nodes at once. This is for responses that cannot be verified, called hints, such as a gas estimate.
+ * A single dishonest node must not be able to stop a step by refusing the call (docs/spec/verified-reads.md, rule R13).
+ */
 import { isError, makeError } from 'ethers';
 import { isAppError } from '../../../base/app-error.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
@@ -20,7 +23,10 @@ export function rpcErrorIn(error: unknown): { readonly code?: unknown; readonly 
   return failure?.error ?? failure?.info?.error;
 }
 
-/** Returns whether a hint failed at one node only, by a refusal or a malformed response. Other failures come after a failover. */
+/**
+ * Returns whether only one node has failed, by a refusal or a malformed response.
+ * After any other kind of error, the provider has already tried the other nodes.
+ */
 export function isOneNodesFailure(error: unknown): boolean {
   const isUnreachable = (['NETWORK_ERROR', 'TIMEOUT', 'SERVER_ERROR', 'CANCELLED'] as const).some((code) => isError(error, code));
   return !isUnreachable && !isAppError(error) && !(error instanceof NodeBusyError);

@@ -1,4 +1,7 @@
-/** Answers the methods for blocks, logs, receipts and validators from verified blocks (R3). */
+/**
+ * Implements the JSON-RPC methods for blocks, logs, receipts and validators on the client's side. Instead of trusting a node's result, each
+ * method builds its result from blocks that the `Follower`, our light client, has verified (docs/spec/verified-reads.md, rule R3).
+ */
 import type { LinkedBlock } from '../../../ledger/chain-verifier.ts';
 import { blockJson, headerJson, logJson, quantity, receiptJson, transactionJson } from '../../../ledger/ethereum-json.ts';
 import { type BlockTag, blockTag, hash, invalidParams, type LogQuery, logQuery } from '../../../ledger/ethereum-params.ts';
@@ -9,7 +12,10 @@ import type { SignedTransaction, TransactionDecoder } from '../../../ledger/tran
 import type { Follower } from './follower.ts';
 import type { MethodContext, MethodTable } from './method-table.ts';
 
-/** Recovering senders is slow, and several receipts can be in one block. */
+/**
+ * Caches blocks with their transactions' senders, because recovering senders from signatures is slow, and several receipts can be in one
+ * block.
+ */
 const finalBlocks = new WeakMap<LinkedBlock, FinalBlock>();
 
 export function blockMethods({ follower, chainId }: MethodContext): MethodTable {
@@ -59,7 +65,7 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
   };
 }
 
-/** Loads on first use, because most commands need no senders. */
+/** Imports the transaction decoder on first use, because most commands do not need senders. */
 async function loadDecoder(chainId: number): Promise<TransactionDecoder> {
   const { ledgerCommon, transactionDecoder } = await import('../../../ledger/transaction.ts');
   const { loadLedgerCrypto } = await import('../../ledger/ledger-crypto.ts');

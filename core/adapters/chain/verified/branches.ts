@@ -1,4 +1,8 @@
-/** Verifies the newest block of a node, and tells whether it continues the known chain (R2). Nothing here moves the anchor. */
+/**
+ * Verifies the newest block of a chain node, and checks whether it continues the chain that we know (docs/spec/verified-reads.md, rule R2).
+ * The anchor is the newest block that we have verified, and an epoch is a run of blocks with the same validators.
+ * These functions only check; heads.ts moves the anchor.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Block } from '../../../ledger/block.ts';
@@ -24,7 +28,10 @@ export interface Branch {
   readonly certified: CertifiedBytes;
 }
 
-/** `base` is the anchor at the time of the request. The branch may leave the known chain anywhere in that anchor's epoch. */
+/**
+ * Verifies the validators' votes for a node's block, through each change of validators since `base`.
+ * `base` is the anchor at the time of the request. The branch may diverge from the known chain anywhere in that anchor's epoch.
+ */
 export async function verifyBranch(
   verifier: ChainVerifier,
   chain: KnownChain,
@@ -42,7 +49,8 @@ export async function verifyBranch(
   const anchors = await anchorsUpTo(verifier, node.client, start, certified);
   const head = anchors.at(-1) as Anchor;
   const previousEnd = anchors.at(-2);
-  // Former validators can sign another last block with the true list. Their successors' first block names the real one.
+  // Former validators could sign a false last block of their epoch that still lists the true successors.
+  // So check the successors' first block, whose parent hash identifies the real one.
   if (previousEnd !== undefined && height > previousEnd.height + 1) {
     const first = await claimedBlock(node, previousEnd.height + 1);
     requirePlace(verifier.block(first.block).block.header, previousEnd.height + 1);
@@ -64,7 +72,10 @@ export function conflictOf(chain: KnownChain, { ends, head }: Branch): number | 
   return chain.contradicts(head) ? head.height : null;
 }
 
-/** Returns the hash that a higher branch has at the anchor's height. If it is not the anchor's, validators have signed for it. */
+/**
+ * Returns the hash that a longer branch has at the anchor's height.
+ * A hash that differs from the anchor's is returned only if the validators' signatures prove it.
+ */
 export async function hashAtAnchor(verifier: ChainVerifier, { node, start, head, block }: Branch, anchor: Anchor): Promise<Hex> {
   if (anchor.height === start.height) return start.hash;
   if (head.height - anchor.height <= LINKED_BLOCKS_MAX) {

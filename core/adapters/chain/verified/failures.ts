@@ -1,4 +1,7 @@
-/** The errors with which verified reads end. */
+/**
+ * The errors of reads from a network's own chain, which the client verifies itself: the nodes lag or send false data, the validators have
+ * halted, or the chain has forked. The "anchor" is the newest block that this computer has verified.
+ */
 import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { type Anchor, VerificationError } from '../../../ledger/chain-verifier.ts';

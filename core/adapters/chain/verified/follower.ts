@@ -1,4 +1,9 @@
-/** Follows a network's own chain without believing any node. docs/spec/verified-reads.md has the numbered rules. */
+/**
+ * A light client: it follows a network's own chain and verifies the validators' signatures, without trusting any node. The newest verified
+ * block is the "anchor". Verification starts at the genesis block, or at a checkpoint, which is a block that the network file names. To
+ * prove that an idle chain is up to date, the follower sends an empty "transfer" that forces a new block. The rule numbers refer to
+ * docs/spec/verified-reads.md.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { say } from '../../../base/sentence.ts';
@@ -96,7 +101,7 @@ export class Follower {
     });
   }
 
-  /** Compares all nodes now (R8). */
+  /** Fetches the newest block of every node, and follows the highest valid one (rule R8). */
   async compare(): Promise<void> {
     await (await this.#open()).compare();
     this.#requireNoFork();
@@ -114,7 +119,7 @@ export class Follower {
     return this.#ask((node, heads) => readReceipts(heads, node, from, to));
   }
 
-  /** Returns null above the head. */
+  /** Returns a verified block, or null if `height` is above the newest block. */
   async block(height: number): Promise<LinkedBlock | null> {
     if (height === 0) return this.#genesisBlock();
     if ((await this.limitToHead(height)) < height) return null;
@@ -131,14 +136,17 @@ export class Follower {
     return (await this.#ready()).chain.hashAt(height) ?? (await this.block(height))?.hash ?? null;
   }
 
-  /** Returns the block before the current epoch. */
+  /** Returns a block that can serve as a checkpoint: the last one before the current list of validators took effect. */
   async checkpoint(): Promise<BlockId> {
     await this.compare();
     const height = (await this.head()).epoch.startHeight;
     return { height, hash: (await this.hashAt(height)) as Hex };
   }
 
-  /** Asks the current node where a transaction is, and proves the answer. Null proves nothing. */
+  /**
+   * Asks the current node which block contains a transaction, and verifies the response.
+   * Null does not prove that the transaction is absent, because the node may hide it.
+   */
   placeOf(hash: Hex): Promise<TransactionPlace | null> {
     return this.#ask((node, heads) => findTransaction(heads, node, hash));
   }
@@ -149,7 +157,10 @@ export class Follower {
     return this.search((node) => findTransaction(heads, node, hash));
   }
 
-  /** Returns an anchor from the last minute (R9). Throws with `data.halted` if there is none, and the validators make none. */
+  /**
+   * Returns an anchor from the last minute, and forces a new block if necessary (rule R9).
+   * Throws with `data.halted` if the validators make no block.
+   */
   async fresh(): Promise<Anchor> {
     const { clock } = this.#options;
     const { chain } = await this.#ready();
@@ -162,7 +173,10 @@ export class Follower {
     return hasTransferred() ? chain.anchor : this.#anyTransfer();
   }
 
-  /** Returns an anchor that was made after this call (R9). Callers share a transfer that is not signed yet. */
+  /**
+   * Forces a new block, and returns an anchor that was made after this call (rule R9).
+   * Concurrent callers share a transfer that is not signed yet.
+   */
   freshFromNow(): Promise<Anchor> {
     if (this.#transfer?.hasBegun === false) return this.#transfer.ended;
     const ended = this.#transfers(async (): Promise<Anchor> => {
@@ -179,8 +193,8 @@ export class Follower {
   }
 
   /**
-   * Runs `work` with one node after another, until it returns. A `VerificationError` marks the node as a liar (R7).
-   * `work` must not use the provider, because it holds a place in the provider's queue.
+   * Runs `work` with one node after another, until it succeeds. A `VerificationError` marks the node as a liar (rule R7).
+   * `work` must not use the provider, because it already occupies a slot in the provider's queue.
    */
   ask<Result>(work: (node: NodeLink, anchor: Anchor) => Promise<Result>): Promise<Result> {
     return this.#ask((node, { chain }) => work(node, chain.anchor));
@@ -205,7 +219,7 @@ export class Follower {
     return this.#trust.avoids(url);
   }
 
-  /** Returns whether state needs a proof (R15). */
+  /** Returns whether reads of balances and contract state must come with a proof (rule R15). */
   async requiresProofs(): Promise<boolean> {
     await this.#load();
     return this.#options.requiresProofs || this.#trust.requiresProofs;
@@ -215,7 +229,7 @@ export class Follower {
     this.#trust.hasUnprovedState = !isProved;
   }
 
-  /** Asks no node, and works after a fork too. */
+  /** Reports what is known about the chain. It contacts no node, and works after a fork too. */
   async status(): Promise<TrustStatus> {
     const requiresProofs = await this.requiresProofs();
     const { chain, hasUnprovedState, liars, fork } = this.#trust;
@@ -247,7 +261,7 @@ export class Follower {
     return this.#heads;
   }
 
-  /** R1 and R14: the first anchor is the checkpoint or the genesis block. */
+  /** Sets the first anchor, which is the checkpoint or the genesis block (rules R1 and R14). */
   async #start(verifier: ChainVerifier, { client }: BlockNode): Promise<void> {
     const { root, chain } = this.#trust;
     if (chain !== null) return;
@@ -270,7 +284,8 @@ export class Follower {
     if (heads.chain !== this.#trust.chain) return this.#ask(work, mayRecover);
     const lacksAnchor = 'failures' in outcome && outcome.failures.some((failure) => failure instanceof AnchorMissing);
     if (!lacksAnchor || !mayRecover) return this.#resultOf(outcome);
-    // R11: only a new block can show that the anchor is lost.
+    // If no node has our anchor, the network may have been restored from a backup.
+    // Only a new block can prove that, so force one (rule R11).
     this.#isAheadOfNodes = (await heads.witness()) === null;
     if (this.#isAheadOfNodes && heads.chain === this.#trust.chain) await this.#anyTransfer();
     return this.#ask(work, false);
@@ -302,7 +317,10 @@ export class Follower {
     return chain.anchor;
   }
 
-  /** Links the ended epochs down to the mark above `height`, one mark at a time. Other reads get their turn in between. */
+  /**
+   * Prepares to read a block of former validators, which only parent hashes can verify. Follows these hashes down to the nearest "mark"
+   * (the stored hash of every thousandth block) above `height`. It does one mark at a time, so other reads can run in between.
+   */
   async #markDownTo(height: number): Promise<void> {
     for (;;) {
       const { chain } = await this.#ready();
@@ -311,7 +329,7 @@ export class Follower {
       if (next < height) return;
       await this.#ask(async (node, heads) => {
         await linkDown(heads, node, next);
-        // Without this, each short command would repeat the whole walk.
+        // Save the marks at once. Otherwise each short-lived command would fetch all these headers again.
         if (next - MARK_EVERY < height) this.#trust.expireSave();
       });
     }

@@ -1,5 +1,6 @@
 /**
- * Chooses gas limits on a verified chain, where an estimate is only a hint (docs/spec/verified-reads.md, R13).
+ * Chooses gas limits for transactions on a network's own chain. A node's estimate cannot be verified, so a refusal is checked by running
+ * the call locally, or by asking all nodes (docs/spec/verified-reads.md, rule R13).
  * Invariant: validators accept every limit that we choose. A stored transaction that they refuse would stay pending for ever.
  */
 
@@ -16,10 +17,16 @@ import { limitReached } from '../transaction-broadcast.ts';
 import { askAll, commonRefusal, isOneNodesFailure } from './all-nodes.ts';
 import type { MethodContext } from './method-table.ts';
 
-/** Repeats the call on proved state, at our time (`latest`) or the block's. Returns null if the nodes give no proofs. */
+/**
+ * Runs the call locally on state that a node has proved, with our clock (`latest`) or the block's time (`finalized`).
+ * Returns null if the nodes give no proofs.
+ */
 type ProvedCall = (tag: 'latest' | 'finalized') => Promise<CallOutcome | null>;
 
-/** Asks the current node, and checks a refusal with a proof. If that gives no gas that the sender may use, asks all nodes. */
+/**
+ * Returns the current node's estimate. If the node refuses, runs the call locally.
+ * If neither gives an amount within the sender's gas limit, asks all nodes.
+ */
 export async function estimateGas({ provider, hint }: MethodContext, fields: unknown, provedCall: ProvedCall): Promise<bigint> {
   const { from, to, value = 0n, data = new Uint8Array(0) } = call.parse(fields);
   if (from !== undefined && value > 0n) await requireBalance(provider, from, value);
@@ -33,7 +40,11 @@ export async function estimateGas({ provider, hint }: MethodContext, fields: unk
   return most(gas ?? (await estimateOfAll(provider, from, fields)), intrinsicGas(data, !to));
 }
 
-/** A payment above the balance must not be signed. It would be refused now, and take effect when coins arrive. @throws RpcError */
+/**
+ * Throws if a payment exceeds the balance.
+ * Such a payment must not be signed, because it would be refused now, but could take effect when coins arrive.
+ * @throws RpcError
+ */
 async function requireBalance(provider: ChainProvider, from: string, value: bigint): Promise<void> {
   if ((await provider.getBalance(from)) >= value) return;
   // The current node may hide the block that brought the coins.

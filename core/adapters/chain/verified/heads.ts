@@ -1,4 +1,8 @@
-/** Moves the anchor: it compares the nodes' newest blocks (R8), stops at a fork (R10), and goes back after a restore (R11). */
+/**
+ * Advances the "anchor", the newest block that this client has verified. It compares the newest blocks (heads) of all nodes, and follows
+ * the highest valid one. It stops if the validators have signed two conflicting histories, and goes back if the network was restored from a
+ * backup (docs/spec/verified-reads.md, rules R8, R10 and R11).
+ */
 import { toHex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { type Anchor, type BlockId, type CertifiedBytes, type ChainVerifier, requirePlace } from '../../../ledger/chain-verifier.ts';
@@ -26,7 +30,7 @@ export interface HeadsContext {
 /** A block, and the node that sent it. */
 type Shown = Pick<Branch, 'node' | 'certified'>;
 
-/** Works on one known chain. After a reset, a checkpoint or a restore, the follower makes a new object. */
+/** Each instance belongs to one `KnownChain`. After a reset, a new checkpoint or a restore, the `Follower` creates a new instance. */
 export class Heads {
   readonly chain: KnownChain;
   readonly verifier: ChainVerifier;
@@ -45,7 +49,10 @@ export class Heads {
     await (isDue ? this.compare() : this.#comparing);
   }
 
-  /** Follows the newest block of any node. Answers that take longer than a second count when they arrive. */
+  /**
+   * Asks the nodes for their newest blocks, and follows the highest.
+   * Returns after at most a second; later responses are still processed when they arrive.
+   */
   compare(): Promise<void> {
     this.#comparing ??= this.#compareAll().finally(() => {
       this.#comparing = undefined;
@@ -113,7 +120,7 @@ export class Heads {
     });
     const late = Promise.withResolvers<void>();
     const timer = setResponseTimeout(late.resolve, COMPARING_MS_MAX);
-    // A failed node only misses this comparison. Lies and forks are recorded in the trust.
+    // Ignore failures here: the node just misses this comparison, and false data and forks have already been recorded in `trust`.
     const ended = Promise.allSettled(compared);
     const record = () => {
       if (hasAnswer && trust.chain === this.chain) trust.comparedAtMs.set(list, begunMs);

@@ -1,10 +1,16 @@
-/** Repeats a slow request at a second node. A node that answers just before each timeout would otherwise never be left. */
+/**
+ * Hedged requests: if the current chain node is slow, the same request also goes to a second node, and the faster node wins.
+ * Without this, we would never switch away from a node that responds just before each timeout.
+ */
 import { randomInt } from 'node:crypto';
 import type { NodeLink } from '../node-link.ts';
 
-/** Longer than the failover from a silent node, and short enough for a member's lookup of the network file. */
+/**
+ * A request counts as slow after this time.
+ * It is longer than the failover from a silent node, and short enough for a member's lookup of the network file.
+ */
 const SLOW_MS = 1250;
-/** If the second node is slow too, our own line may be the cause. We then repeat nothing for this long. */
+/** If the second node is slow too, our own connection may be the cause. We then send no second requests for this long. */
 const PAUSE_MS = 30_000;
 
 interface Choice {
@@ -21,7 +27,10 @@ export class Hedging {
     this.#choice = choice;
   }
 
-  /** Ends like `usual`, unless another node finishes `work` first. That node then becomes the current one. */
+  /**
+   * Settles like `primary`, the request to the current node, unless another node finishes `work` first.
+   * That node then becomes the current one.
+   */
   async race<Result>(usual: Promise<Result>, work: (node: NodeLink) => Promise<Result>): Promise<Result> {
     const second = Promise.withResolvers<{ url: string; result: Result }>();
     const timer = setTimeout(() => void this.#askAnother(work).then((answer) => answer && second.resolve(answer)), SLOW_MS);
@@ -34,13 +43,13 @@ export class Hedging {
     }
   }
 
-  /** Returns null after a failure, because the usual request tries every node and reports the error. */
+  /** Runs `work` with another node. Returns null after a failure, because the primary request tries every node and reports the error. */
   async #askAnother<Result>(work: (node: NodeLink) => Promise<Result>) {
     const others = this.#choice.others();
     const begunMs = performance.now();
     if (others.length === 0 || begunMs < this.#pausedUntilMs) return null;
     this.#pausedUntilMs = begunMs + PAUSE_MS;
-    // The next node in the list often belongs to the same company.
+    // Pick a random node, because the next one in the list often belongs to the same company.
     const node = others[randomInt(others.length)] as NodeLink;
     const [outcome] = await Promise.allSettled([work(node)]);
     if (performance.now() - begunMs < SLOW_MS) this.#pausedUntilMs = 0;

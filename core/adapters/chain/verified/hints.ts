@@ -1,4 +1,7 @@
-/** Asks a node where to look. Only a verified block shows whether the answer is true. */
+/**
+ * Helpers for asking an untrusted chain node which block contains a transaction or an event.
+ * The response is only a hint, so the caller must verify that block and check its content.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';

@@ -1,4 +1,8 @@
-/** Reads blocks at or below the anchor from one node (R2, R3), and finds transactions in them (R5). */
+/**
+ * Reads past blocks from one untrusted node, verifies them, and finds transactions in them (docs/spec/verified-reads.md, rules R2, R3 and
+ * R5). A block of the current validators can be verified by their votes, its certificate. An older block must be linked by parent hashes to
+ * a "mark", a block whose hash we have stored, or to the "anchor", our newest verified block.
+ */
 
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -30,7 +34,8 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const cached = from === to ? chain.cachedBlock(from) : undefined;
   if (cached !== undefined) return [cached];
   const mark = chain.markFrom(from);
-  // A block that was lost in a restore keeps its valid certificate. Readers of a range notice that by the parent hashes.
+  // Link a single block by parent hashes too, because a block that was lost in a restore from backup keeps its valid certificate.
+  // Callers that read a range detect such a block by the parent hashes themselves.
   if (from === to && mark.height - from <= MARK_EVERY) await linkIfUnknown(heads, node, from);
   // A batch that ends at a mark needs no further headers.
   const end = Math.min(to, mark.height);
@@ -73,7 +78,10 @@ async function verified(heads: Heads, node: BlockNode, from: number, batch: Rece
   return { earlier, blocks };
 }
 
-/** Learns the hashes from the next mark down to `height`. The certificates of an ended epoch prove nothing. */
+/**
+ * Follows the parent hashes from the next mark down to `height`, and remembers them.
+ * This is needed because the certificates of former validators prove nothing.
+ */
 export async function linkDown({ chain, verifier }: Heads, node: BlockNode, height: number): Promise<void> {
   for await (const { header } of headersBelow(verifier, node.client, chain.markFrom(height), height + 1))
     chain.remember({ height: header.height - 1, hash: header.parentHash });
@@ -83,7 +91,10 @@ async function linkIfUnknown(heads: Heads, node: BlockNode, height: number): Pro
   if (heads.chain.hashAt(height) === undefined) await linkDown(heads, node, height);
 }
 
-/** Returns null if the node shows no receipt, which proves nothing. */
+/**
+ * Returns the verified block and index of a transaction.
+ * Returns null if the node shows no receipt, which does not prove that the transaction is absent.
+ */
 export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex): Promise<TransactionPlace | null> {
   const { chain, verifier } = heads;
   const { anchor } = chain;

@@ -1,4 +1,8 @@
-/** The anchor, and what we know of the blocks below it. Going back makes a new object, so late answers change only the old one. */
+/**
+ * The part of the chain that this client has verified: the newest verified block, called the anchor, and hashes of earlier blocks.
+ * An epoch is a run of blocks with the same validators.
+ * Rolling the chain back creates a new object, so responses that arrive late change only the old object.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import type { Anchor, BlockId, LinkedBlock } from '../../../ledger/chain-verifier.ts';
 import type { ChainRecord } from './trust-store.ts';
@@ -10,9 +14,15 @@ const RECENT_TRANSACTIONS_MAX = 256;
 
 export class KnownChain {
   #anchor: Anchor;
-  /** The hashes that the home keeps, by height: every thousandth, and the one before each epoch that the anchor has been in. */
+  /**
+   * The "marks": block hashes that are saved in the home, by height.
+   * They cover every thousandth block, and the block before each epoch that the anchor has been in.
+   */
   readonly #marks: Map<number, Hex>;
-  /** The block from which we learned each epoch's successor. No parent hashes need link it to the anchor, so it is no mark. */
+  /**
+   * The last block of each epoch, from which we learned the next validators.
+   * It is not a mark, because we may not have linked it to the anchor by parent hashes.
+   */
   readonly #epochEnds: Map<number, BlockId>;
   readonly #hashes = new Map<number, Hex>();
   readonly #blocks = new Map<number, LinkedBlock>();

@@ -1,4 +1,7 @@
-/** Repeats a call on proved state. Import this module only when a call needs it, because the EVM is slow to load. */
+/**
+ * Runs a contract call in a local EVM, on state that a chain node has proved, so the result does not depend on trusting that node.
+ * Import this module only when a call needs it, because the EVM is slow to load.
+ */
 
 import { once } from '../../../base/once.ts';
 import type { CallOutcome, CallRequest } from '../../../ledger/evm.ts';

@@ -1,4 +1,7 @@
-/** The JSON-RPC methods that a verifying provider answers. */
+/**
+ * Types for the JSON-RPC handlers of `VerifiedProvider`, which computes results from verified blocks and proofs instead of trusting a chain
+ * node.
+ */
 import type { Clock } from '../../../base/ports.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
 import type { Follower } from './follower.ts';

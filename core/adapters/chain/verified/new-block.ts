@@ -1,4 +1,8 @@
-/** Makes the validators certify a new block (R9). It holds a transfer that nobody could have known before, so no clock is needed. */
+/**
+ * Proves that our view of the chain is current, by making the validators sign a new block (docs/spec/verified-reads.md, rule R9).
+ * We send an empty transfer from a new random account.
+ * A block that contains this transfer must have been made afterwards, so the proof depends on no clock.
+ */
 import { isError, keccak256, Wallet } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
@@ -15,7 +19,7 @@ import type { BlockNode, Nodes } from './nodes.ts';
 
 const WAIT_MS_MAX = 10_000;
 
-/** Returns the chain whose anchor was made during this call. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_FORKED` */
+/** Returns the known chain, whose newest verified block was made during this call. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_FORKED` */
 export async function makeNewBlock(heads: Heads, nodes: Nodes, chainId: number, random: Random): Promise<KnownChain | null> {
   const { chain, verifier } = heads;
   const base = chain.anchor;
@@ -41,7 +45,7 @@ export async function makeNewBlock(heads: Heads, nodes: Nodes, chainId: number, 
   }
 }
 
-/** Returns the height that the node gives for the transfer. */
+/** Sends the transfer, and waits for its receipt. Returns the block height that the node reports, which is not verified yet. */
 async function deliver(node: BlockNode, raw: string, hash: Hex, signal: AbortSignal): Promise<number> {
   await node.call('eth_sendRawTransaction', [raw]).catch((error: unknown) => {
     // A node refuses a transfer that it already has from a peer.

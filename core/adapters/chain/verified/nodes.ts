@@ -1,4 +1,7 @@
-/** Runs work with untrusted nodes, and records which of them lied (R7). */
+/**
+ * Runs requests against the untrusted nodes of a network's own chain, one after another or all at once.
+ * A node whose response fails verification is recorded as a "liar", and is tried last for a while (docs/spec/verified-reads.md, rule R7).
+ */
 import { isError } from 'ethers';
 import { isAppError } from '../../../base/app-error.ts';
 import { VerificationError } from '../../../ledger/chain-verifier.ts';
@@ -23,7 +26,7 @@ export interface BlockNode extends NodeLink {
 }
 
 type Work<Result> = (node: BlockNode) => Promise<Result>;
-/** Returns null if the node does not have what is sought. The signal says that another node had it. */
+/** Looks for something at one node, and returns null if the node does not have it. The signal aborts once another node has found it. */
 export type Search<Found> = (node: BlockNode, signal: AbortSignal) => Promise<Found | null>;
 export type Outcome<Result> = { readonly result: Result } | { readonly failures: readonly unknown[] };
 
@@ -69,7 +72,7 @@ export class Nodes {
     }
   }
 
-  /** Tries one node after another. An AppError is no failure of a node, so it is thrown. */
+  /** Tries one node after another until `work` succeeds. An AppError is thrown at once, because it is not the fault of a node. */
   async any<Result>(work: Work<Result>): Promise<Outcome<Result>> {
     const failures: unknown[] = [];
     const attempt = (link: NodeLink) =>

@@ -1,4 +1,8 @@
-/** Fetches proofs of the state, and reads from them (docs/spec/verified-reads.md, R12 and R15). */
+/**
+ * Reads balances and contract state from Merkle proofs, so that a chain node cannot lie about them.
+ * A proof must not be older than the anchor, the newest block that we have verified.
+ * Older validators give no proofs, so some networks still allow reads without one (docs/spec/verified-reads.md, rules R12 and R15).
+ */
 import { isError } from 'ethers';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -44,7 +48,8 @@ export class ProofReader {
 
   /**
    * Runs `read` on a proved state that is not older than the anchor.
-   * Returns null if no node gives a proof, some are released validators, and the network has never had a checkpoint.
+   * Returns null if the caller may read without a proof: no node gives one, some validators are too old for proofs, and the network has
+   * never had a checkpoint.
    * @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_FORKED`
    */
   async read<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>): Promise<Result | null> {
@@ -55,19 +60,20 @@ export class ProofReader {
       throw isAppError(error, 'CHAIN_UNREACHABLE') && lacksMethod(error.cause) ? noProofs(error) : error;
     });
     if (result !== null) return result;
-    // Asking one node after the other would wait for each silent one.
+    // Check whether any other node gives proofs. Ask all at once, to avoid waiting for each silent node in turn.
     const { results } = await askAll(provider, METHOD, paramsOf({}), ({ results }) => results.length > 0);
     try {
       if (results.length > 0) result = await this.#ask(query, read, false);
     } catch (error) {
-      // Otherwise a liar among released validators could stop all reads by offering false proofs.
+      // Fall back to a read without a proof.
+      // Otherwise one dishonest node among older validators could stop all reads by offering false proofs.
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     }
     if (result === null) this.#unprovedAtMs = clock.nowMs();
     return result;
   }
 
-  /** Believes one node. That node must claim to have the anchor, because even an honest one may lag. */
+  /** Reads without a proof, and so trusts one node. That node must claim to have the anchor, because even an honest node may lag. */
   async readUnproved(method: string, params: readonly unknown[]): Promise<unknown> {
     const response = await this.#context.follower.ask(async (node, anchor) => {
       const height = Number(await node.call('eth_blockNumber', [])) || 0;
@@ -83,7 +89,7 @@ export class ProofReader {
     return response.result;
   }
 
-  /** If `stopsAtReleased`, returns null at the first node that lacks the method. */
+  /** Fetches and verifies a proof. With `stopsAtOldNode`, returns null at the first node that lacks the method for proofs. */
   #ask<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>, stopsAtReleased: boolean): Promise<Result | null> {
     const { follower } = this.#context;
     return follower.ask(async (node, anchor) => {

@@ -1,4 +1,8 @@
-/** The methods that read the state of a verified chain (docs/spec/verified-reads.md, R12 and R13). */
+/**
+ * Implements the JSON-RPC methods for balances, nonces, contract calls and gas on the client's side. A chain node sends a proof of the
+ * state, and these methods compute the result from it. They trust a node's own result only if the network does not require proofs and no
+ * node gives one. Gas estimates cannot be proved (docs/spec/verified-reads.md, rules R12 and R13).
+ */
 import { toHex } from '../../../base/bytes.ts';
 import { callError, provedRequest } from '../../../ledger/ethereum-calls.ts';
 import { quantity } from '../../../ledger/ethereum-json.ts';

@@ -1,4 +1,8 @@
-/** What a home stores about the chain that it has verified. */
+/**
+ * The stored form of what a home has verified about the chain.
+ * It holds the newest verified block (`anchor`), hashes of earlier blocks (`marks`), the nodes that have sent false data (`liars`), and the
+ * evidence of a fork. A checkpoint is a block that the network file names as the starting point for verification.
+ */
 import { z } from 'zod';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { ledgerEpochSchema } from '../epoch-schema.ts';
@@ -33,7 +37,7 @@ export type ChainRecord = z.infer<typeof chainSchema>;
 export type Liar = z.infer<typeof liarSchema>;
 export type Fork = z.infer<typeof forkSchema>;
 
-/** Keeps the record sealed. All providers with the same store object share one anchor. */
+/** Stores the record encrypted and authenticated. All providers with the same store object share one anchor. */
 export interface TrustStore {
   read(): TrustRecord | null | Promise<TrustRecord | null>;
   write(record: TrustRecord): void | Promise<void>;

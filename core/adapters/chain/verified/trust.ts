@@ -1,4 +1,8 @@
-/** What all providers of one home believe about the chain, and when the home stores it. */
+/**
+ * The verification state that all chain connections of one home share: the verified blocks, the nodes that have sent false data ("liars"),
+ * and any fork. The anchor is the newest verified block, and a checkpoint is a block that the network file names as the starting point.
+ * This file also decides when the state is saved. The rule numbers refer to docs/spec/verified-reads.md.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -13,7 +17,9 @@ const REASON_LENGTH_MAX = 300;
 
 const shared = new WeakMap<TrustStore, Trust>();
 
-/** A time in the future is not recent: the clock may have been set back by any amount. */
+/**
+ * Whether `atMs` lies within the last `forMs`. A time in the future does not count, because the clock may have been set back by any amount.
+ */
 export function isRecent(clock: Clock, atMs: number | undefined, forMs: number): boolean {
   const nowMs = clock.nowMs();
   return atMs !== undefined && atMs <= nowMs && nowMs < atMs + forMs;
@@ -42,7 +48,7 @@ export class Trust {
     this.#clock = clock;
   }
 
-  /** Without a store, the trust lasts as long as its provider. */
+  /** Returns the instance that all users of `store` share. Without a store, returns a new instance that is never saved. */
   static of(genesisHash: Hex, store: TrustStore | undefined, clock: Clock): Trust {
     const known = store && shared.get(store);
     if (known !== undefined && known.#genesis.hash === genesisHash) return known;
@@ -69,13 +75,13 @@ export class Trust {
   }
 
   blame(url: string, reason: string): Liar {
-    // A reason can quote the node, and ends up in terminals.
+    // Replace unprintable characters, because the reason can quote the node, and is printed in terminals.
     const liar = { url, atMs: this.#clock.nowMs(), reason: reason.slice(0, REASON_LENGTH_MAX).replace(/[^ -~]/g, '?') };
     this.#liars = [...this.liars.filter((other) => other.url !== url), liar];
     return liar;
   }
 
-  /** R14: a newer checkpoint replaces an anchor that is older, or that conflicts with it. */
+  /** Accepts a newer checkpoint. Verification restarts from it if the anchor is older, or conflicts with it (rule R14). */
   adopt(checkpoint: BlockId): void {
     if (checkpoint.height <= (this.#checkpoint?.height ?? -1) || this.#droppedCheckpoints.includes(checkpoint.hash)) return;
     this.#checkpoint = checkpoint;
@@ -83,7 +89,7 @@ export class Trust {
     if (endsFork || !this.chain?.hasPassed(checkpoint)) this.reset(false);
   }
 
-  /** Forgets the liars too, because a false anchor makes honest nodes look like liars. */
+  /** Forgets the verified chain. It forgets the liars too, because a false anchor makes honest nodes look like liars. */
   reset(dropCheckpoint: boolean): void {
     if (dropCheckpoint && this.root.height > 0) {
       this.#droppedCheckpoints.push(this.root.hash);
@@ -110,7 +116,10 @@ export class Trust {
     this.#saved = this.#snapshot(record?.savedAtMs ?? 0);
   }
 
-  /** R1: stores progress within an epoch at most once a minute, and every other change at once. */
+  /**
+   * Saves the state if necessary.
+   * New blocks of the same validators are saved at most once a minute, and every other change at once (rule R1).
+   */
   save(): Promise<void> {
     return this.#mutex(async () => {
       const now = this.#snapshot(this.#clock.nowMs());
@@ -135,7 +144,10 @@ export class Trust {
     this.#saved.atMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** The urgent parts are compared by identity. The first block above the root is one of them, or a short command would not store it. */
+  /**
+   * Captures the state, so `save` can detect changes. The `urgent` parts are compared by identity.
+   * Moving past the root block is urgent too, because a short-lived command would otherwise not save it.
+   */
   #snapshot(atMs: number) {
     const anchor = this.chain?.anchor;
     const isAtRoot = anchor?.hash === this.root.hash;

@@ -1,4 +1,7 @@
-/** A provider for a network's own chain. It answers from verified blocks and proved state, and refuses every read that it cannot check. */
+/**
+ * An ethers provider for a network's own chain that does not trust the chain nodes. It computes results from blocks that the validators
+ * have signed and from proofs of state, and refuses methods that it cannot check (docs/spec/verified-reads.md).
+ */
 import { makeError } from 'ethers';
 import { assert } from '../../../base/assert.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -19,13 +22,16 @@ import type { Transport } from './nodes.ts';
 import { stateMethods } from './state-methods.ts';
 import type { TrustStore } from './trust-store.ts';
 
-/** No decision depends on the answers to these methods (R13). */
+/** These methods are forwarded to a node without verification, because no decision depends on their results (rule R13). */
 const hints = new Set(['eth_sendRawTransaction', 'vouchsafe_status', 'vouchsafe_pace']);
 
 export interface VerifiedOptions {
   /** The only node to ask. */
   readonly rpcUrl?: string | undefined;
-  /** Where the home keeps its anchor. Without it, trust starts at the checkpoint or the genesis document. */
+  /**
+   * Where the home stores its newest verified block.
+   * Without a store, verification starts at the network file's checkpoint or the genesis document.
+   */
   readonly trust?: TrustStore | undefined;
   /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
   readonly acceptsAnyCertificate?: boolean | undefined;

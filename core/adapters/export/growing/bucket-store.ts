@@ -1,4 +1,7 @@
-/** Keeps the files of a Delta table in an S3-compatible bucket. Import this file only where a bucket is used. */
+/**
+ * Stores the files of a Delta Lake table, which collects a subscription's data, in an S3-compatible bucket.
+ * Import this file only where a bucket is used, because the AWS SDK is large.
+ */
 import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
 import { Readable } from 'node:stream';
@@ -19,7 +22,10 @@ import type { Pieces } from './files.ts';
 import { bucketFailed, noConditionalWrites } from './refusals.ts';
 import type { StoredFile, TableStore } from './store.ts';
 
-/** A subscription buys nothing while it waits for a silent bucket. The client tries three times. */
+/**
+ * The socket timeout for each of the client's three attempts.
+ * It is short, because a subscription buys nothing while it waits for the bucket.
+ */
 const SILENCE_MS = 15_000;
 
 /** On failure, every method throws AppError `TABLE_BUCKET_FAILED`. */
@@ -102,7 +108,10 @@ export class BucketStore implements TableStore {
     await this.#client.send(new DeleteObjectCommand(this.#object(name)), this.#options).catch(this.#failUnlessMissing);
   }
 
-  /** Some services accept the condition of a write and ignore it, so only a test can tell. */
+  /**
+   * Throws unless the service can create an object only if it does not exist, which Delta commits need.
+   * We must test this, because some services accept the condition and ignore it.
+   */
   async requireConditionalWrites(): Promise<void> {
     const name = `.vouchsafe-test-${randomUUID()}`;
     await this.create(name, Uint8Array.of(1));
@@ -115,7 +124,9 @@ export class BucketStore implements TableStore {
     this.#client.destroy();
   }
 
-  /** `until` is the last name that a page covers, or null for the last page. */
+  /**
+   * Lists the files whose names begin with `start`, page by page. `until` is the last name that a page covers, or null for the last page.
+   */
   async *#pages(start: string, after: string | undefined) {
     const request = { Bucket: this.#bucket, Prefix: this.#prefix + start, Delimiter: '/', StartAfter: after && this.#prefix + after };
     try {

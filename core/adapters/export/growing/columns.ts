@@ -1,4 +1,8 @@
-/** Fits deliveries into the columns of a growing table. A column keeps its place, name and kind for ever, and new ones go at the end. */
+/**
+ * Maps the columns of a delivery (one bought period of a feed) to those of the "growing table" in which a subscriber collects all
+ * deliveries. A column of that table never changes its position, name or kind, and new columns are added at the end.
+ * A fleet's table combines the feeds of many machines, and so also has a column for the machine.
+ */
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
@@ -9,7 +13,10 @@ import { isSilent } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
 import { type GrowingTarget, type ListedSeries, requiredColumns, type Series, seriesShape, type WrittenCheck } from './shapes.ts';
 
-/** A column after the time. `position` is its place in a delivery, or 0 for a label that the buyer's program adds. */
+/**
+ * A column of the growing table, other than the time.
+ * `position` is its index in a delivery, or 0 for a label that the buyer's program adds, such as the machine.
+ */
 export const heldColumn = seriesShape.extend({ position: z.int().min(0) });
 export type HeldColumn = z.infer<typeof heldColumn>;
 
@@ -20,7 +27,7 @@ export const MACHINE_COLUMN: HeldColumn = { title: 'machine', unit: '', kind: 't
 const RESULT_COLUMN: HeldColumn = { ...MACHINE_COLUMN, title: 'template check' };
 const REASON_COLUMN: HeldColumn = { ...MACHINE_COLUMN, title: 'template reason' };
 
-/** What a fleet's table says about all rows of a delivery. */
+/** The values that a fleet's table adds to every row of a delivery. */
 export interface Labels {
   readonly machine?: string | undefined;
   readonly check?: WrittenCheck | undefined;
@@ -34,7 +41,10 @@ const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([p
 const placed = (series: readonly Series[]) =>
   series.filter(({ kind }) => kind !== 'time').map(({ title, unit, kind }, index) => ({ title, unit, kind, position: index + 1 }));
 
-/** Adds the listed columns, and those in which a delivery has values. A silent series shows neither its kind nor its unit. */
+/**
+ * Returns `held` plus the columns of the feed's listing, and any other columns in which the delivery has values.
+ * Empty columns are not added, because their kind and unit are unknown.
+ */
 export async function widened(held: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
   const columns = new Map([...held, ...placed(listed)].map((column) => [keyOf(column), column]));
   for (const column of placed(table.columns))
@@ -43,7 +53,10 @@ export async function widened(held: readonly HeldColumn[], listed: readonly Seri
   return [...columns.values()];
 }
 
-/** Returns the title of the first listed column whose values would be lost, or null. The check of a delivery does not cover kinds. */
+/**
+ * Returns the title of the first listed column that the delivery does not match, so its values would be lost. Returns null if all match.
+ * This is needed because the usual check of a delivery does not compare the columns' kinds.
+ */
 export async function misfitColumn(listed: readonly ListedSeries[], table: Table): Promise<string | null> {
   const required = placed(requiredColumns(listed)).length;
   for (const column of placed(listed)) {
@@ -61,7 +74,10 @@ export function fleetColumns(held: readonly HeldColumn[], fleet: Pick<GrowingTar
   return [...new Map([...held, ...wanted].map((column) => [keyOf(column), column])).values()];
 }
 
-/** The caller must have kept out every delivery that does not fit. A feed can have its own column in the place of an optional one. */
+/**
+ * Asserts that a delivery has a fleet's required columns. The caller must already have rejected any other delivery.
+ * Optional columns are not checked, because a feed can have a column of its own at their position.
+ */
 export async function assertFits({ columns }: Listed, machine: string | undefined, table: Table): Promise<void> {
   const misfit = await misfitColumn(requiredColumns(columns), table);
   assert(machine !== undefined && misfit === null, 'a delivery must have a machine, and fit its template');

@@ -1,4 +1,7 @@
-/** Chooses the files of a Delta table that are merged next. */
+/**
+ * Chooses which Parquet files of a subscriber's Delta Lake table are merged next.
+ * Each delivered period of a feed, such as an hour of readings, adds one small file, and many small files make queries slow.
+ */
 import { type DataFile, hasWholePeriods } from './data-files.ts';
 import { rowsIn } from './delta-schema.ts';
 
@@ -24,7 +27,7 @@ export function filesToMerge(files: Iterable<DataFile>, columns: number): DataFi
   }
   if (count < FILES_MIN) return [];
   const due = small.slice(0, count);
-  // A backlog of single periods comes first. Otherwise each step would rewrite the result of the step before.
+  // If there are too many files for one merge, take the smallest first. Otherwise each merge would rewrite the result of the previous one.
   const candidates = count > FILES_MAX ? due.filter(({ periods }) => periods.size <= (due[FILES_MAX]?.periods.size ?? 0)) : due;
   const chosen: DataFile[] = [];
   let filled = 0;

@@ -1,6 +1,7 @@
 /**
- * Keeps deliveries in one growing CSV file. Appending in place would show half a delivery, so a longer copy replaces the file.
- * A hidden note beside the file describes it before and after the last replacement. The file's size tells which of the two holds.
+ * Collects a subscription's deliveries (the bought periods of a feed) in one CSV file. Each update replaces the file with a longer copy,
+ * because appending could let a reader see half a delivery. A hidden JSON file beside it, the "note", describes the content both before and
+ * after the last replacement. After a crash, the CSV file's size shows which description applies.
  */
 import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
@@ -28,7 +29,7 @@ type Content = z.infer<typeof contentShape>;
 const noteShape = z.object({ version: z.literal(1), listing: z.string(), contents: z.array(contentShape) });
 
 const NO_CONTENT: Content = { bytes: 0, columns: [], periods: [] };
-/** A program that changes the file again and again must not fill the disk with copies. */
+/** The maximum number of copies that `setAside` keeps, so a program that keeps changing the file cannot fill the disk. */
 const CHANGED_COPIES_MAX = 9;
 const QUOTE = 0x22;
 const LINE_END = 0x0a;
@@ -86,7 +87,7 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
   };
 }
 
-/** Returns null if the file is damaged, or another program has changed it. */
+/** Returns the note's description of the CSV file. Returns null if the file is damaged, or another program has changed it. */
 async function contentOf({ path, listingId }: GrowingTarget, notePath: string): Promise<Content | null> {
   const file = await stat(path).catch(unlessMissing);
   if (file === undefined || file.size === 0) return NO_CONTENT;
@@ -97,7 +98,7 @@ async function contentOf({ path, listingId }: GrowingTarget, notePath: string): 
   return content.sha256 === (await unlessLocked(path, sha256OfFile(path))) ? content : null;
 }
 
-/** The change may be the user's work, so the file stays under another name. */
+/** Renames a changed file instead of overwriting it, because the change may be the user's work. */
 async function setAside(path: string): Promise<void> {
   const names = Array.from({ length: CHANGED_COPIES_MAX }, (_, index) => `${path}.changed-${index + 1}`);
   const free = names.find((name) => !existsSync(name));

@@ -1,4 +1,7 @@
-/** Names, reads and writes the Parquet files of a Delta table. */
+/**
+ * Names, reads and writes the Parquet files of the Delta Lake table in which a subscriber collects a feed. Each delivered period, such as
+ * an hour of readings, starts as one file, and such files may be merged later. The table of a fleet holds the periods of many machines.
+ */
 import { createHash, randomUUID } from 'node:crypto';
 import { type AsyncBuffer, type ColumnData, parquetMetadataAsync, parquetRead } from 'hyparquet';
 import { isAppError, isCancelled } from '../../../base/app-error.ts';
@@ -45,7 +48,7 @@ export function periodsInName(name: string): FilePeriods {
   return FilePeriods.of(period === undefined ? [] : [[machine, Number(period)]]);
 }
 
-/** Such a file has all rows of its periods. Other programs may spread a period over several files. */
+/** Whether the name shows that the file has all rows of its periods. Files that other programs wrote may hold only a part of a period. */
 export const hasWholePeriods = (name: string) => isMerged(name) || isPeriodFile(name);
 
 /** A file up to this size is read with one request. */
@@ -103,12 +106,12 @@ async function* readBlocks(store: TableStore, stored: StoredFile, columns: reado
       yield block;
     }
   } catch (error) {
-    // A disk or a bucket that fails says nothing about the file.
+    // Rethrow errors of the disk or bucket, because they do not mean that the file is damaged.
     throw isAppError(error) || isCancelled(error) || 'syscall' in Object(error) ? error : new DamagedFile(stored, error);
   }
 }
 
-/** Returns a function from a row to its machine and period. It is quick for times of one period in a row. */
+/** Returns a function that finds a row's machine and period. It caches the last period, because consecutive rows usually share it. */
 function periodFinder({ cadence, fleet }: GrowingTarget): (block: Block, row: number) => MachinePeriod {
   const keys = new Map<unknown, string>();
   let period = 0;
@@ -166,7 +169,7 @@ export async function scanFile(
     }
     return dataFile(stored, await hashOf(store, stored), statistics, periods.packed());
   } catch (error) {
-    // A damaged time can lie beyond the calendar.
+    // A RangeError means damage too, such as a time outside the range of valid dates.
     if (error instanceof DamagedFile || error instanceof RangeError) return null;
     throw error;
   }

@@ -1,4 +1,7 @@
-/** The actions of a Delta log, in commits and in checkpoints (https://github.com/delta-io/delta/blob/master/PROTOCOL.md). */
+/**
+ * Encodes and decodes the entries ("actions") of a Delta Lake table's log, such as adding or removing a file.
+ * Commits store them as JSON lines, and checkpoints as Parquet (https://github.com/delta-io/delta/blob/master/PROTOCOL.md).
+ */
 import { parquetReadObjects, type SchemaElement } from 'hyparquet';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { z } from 'zod';

@@ -1,4 +1,8 @@
-/** Replays and extends the log of a Delta table. Other programs may write to the same log. */
+/**
+ * Reads and appends to the transaction log of the Delta Lake table in which a subscriber collects its data.
+ * The log consists of numbered commits, and of checkpoints, which summarise all earlier commits.
+ * Other programs, such as Spark, may write to the same log. Methods then throw `StaleTable`, and the caller reads the table again.
+ */
 import { join } from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
 import { z } from 'zod';
@@ -23,9 +27,12 @@ export const COMMIT = /\/\d{20}\.json$/;
 /** A checkpoint is one file, or has as many parts as their names say. */
 const CHECKPOINT = /\/\d{20}\.checkpoint\.(?:\d{10}\.(\d{10})\.)?parquet$/;
 const NEWER_CHECKPOINT = /\/\d{20}\.checkpoint\.[\da-f-]{36}\./;
-/** The version of this transaction is the number of rows. Unlike `commitInfo`, it survives other programs' checkpoints. */
+/**
+ * We store the table's row count as the `version` of a Delta `txn` action with this id.
+ * Unlike `commitInfo`, such an action survives other programs' checkpoints.
+ */
 const ROW_COUNT = 'vouchsafe-rows';
-/** No older file of the log is replayed, because a fleet's log has millions. */
+/** At most this many of the log's newest files are replayed, because a table with many machines can have millions. */
 const NEWEST_FILES = 20_000;
 
 const pointerShape = z.object({ version: z.int().min(0), previous: z.int().optional() });
@@ -42,7 +49,7 @@ export class DeltaLog {
   checkpointVersion = -1;
   protocol: Action['protocol'];
   metaData: Action['metaData'];
-  /** By name. The path of an action is that name as a URI. */
+  /** The table's current data files, by name. The `path` in an action is the same name, encoded as a URI. */
   readonly files = new Map<string, Add>();
   readonly tombstones = new Map<string, Remove>();
   /** When each known checkpoint was written, by its version. */
@@ -52,13 +59,13 @@ export class DeltaLog {
   /** False if damage hides which files the table has. */
   isComplete = true;
   lastOwn: z.infer<typeof ownInfo> | undefined;
-  /** Whether another program has changed rows since `lastOwn`, or the format of the log. */
+  /** Whether another program has changed the log's format, or has changed rows since our last commit (`lastOwn`). */
   isChangedByOthers = false;
   readonly #transactions = new Map<string, Action>();
-  /** The last checkpoint and all after it, as they were read or written. */
+  /** The log's files from the last checkpoint on, as we read or wrote them. They serve to detect changes by other programs. */
   readonly #tail = new Map<string, StoredFile>();
   #pointer: z.infer<typeof pointerShape> | undefined;
-  /** Saves adding up all files for each delivery. */
+  /** The cached row count, which saves adding up all files for each delivery. */
   #rows: number | null | undefined;
 
   static async read(store: TableStore): Promise<DeltaLog> {
@@ -73,26 +80,30 @@ export class DeltaLog {
     return log;
   }
 
-  /** Null if another program has dropped the statistics of a file. */
+  /** The table's row count, or null if another program has dropped the statistics of a file. */
   get rows(): number | null {
     if (this.#rows === undefined) this.#rows = totalRows(this.files.values());
     return this.#rows;
   }
 
-  /** What {@link rows} was after Vouchsafe's last commit. Undefined in the log of a released version. */
+  /** What {@link rows} was after Vouchsafe's last commit. Undefined if an older release wrote the log without this count. */
   get committedRows(): number | null | undefined {
     const rows = this.#transactions.get(ROW_COUNT)?.txn?.version;
     if (rows === undefined) return undefined;
     return rows < 0n ? null : Number(rows);
   }
 
-  /** Returns the action that each of Vouchsafe's commits must have. */
+  /** Returns the action that records the new row count. Each of Vouchsafe's commits must include it. */
   rowCountAfter(removed: readonly Add[], added: readonly Add[]): Action {
     const rows = this.rows === null ? -1 : this.rows - (totalRows(removed) ?? 0) + (totalRows(added) ?? 0);
     return { txn: { appId: ROW_COUNT, version: BigInt(rows) } };
   }
 
-  /** Looks at the last commit and for a next one, or at all that a reader needs. @throws StaleTable */
+  /**
+   * Throws if the log has a new commit or a changed file.
+   * `end` checks only the last commit, and `tail` all files from the last checkpoint on.
+   * @throws StaleTable
+   */
   async requireUnchanged(store: TableStore, extent: 'end' | 'tail'): Promise<void> {
     if (this.version < 0) throw new StaleTable();
     const last = commitName(this.version);
@@ -100,7 +111,7 @@ export class DeltaLog {
     await requireUnchanged(store, [...names, ...this.damaged, commitName(this.version + 1)], this.#tail);
   }
 
-  /** @throws StaleTable */
+  /** Appends a commit. @throws StaleTable if another program has committed first */
   async commit(store: TableStore, actions: readonly Action[]): Promise<void> {
     const name = commitName(this.version + 1);
     const [stored] = (await store.create(name, encodeCommit(actions))) ? await store.lookUpPage([name]) : [];
@@ -112,8 +123,8 @@ export class DeltaLog {
   }
 
   /**
-   * Readers start from the last checkpoint, so a new one also mends a damaged log. The one before stays for readers that are at work.
-   * VACUUM needs the tombstones of the files that still exist.
+   * Writes a checkpoint. Readers start from the last checkpoint, so this also repairs a damaged log. The previous checkpoint is kept for
+   * readers that are still using it. The tombstones (removal records) of files that still exist are kept too, because VACUUM needs them.
    */
   async checkpoint(store: TableStore, existing: ReadonlyMap<string, StoredFile>): Promise<void> {
     const expiredMs = systemClock.nowMs() - fileRetentionMs(this);
@@ -135,7 +146,10 @@ export class DeltaLog {
     this.checkpointVersion = this.version;
   }
 
-  /** The oldest version of a cleaned log needs a checkpoint. The last one of each day stays for the next clean-ups. */
+  /**
+   * Deletes an old checkpoint, unless it is still needed. After a clean-up, the log's oldest version must have a checkpoint.
+   * If clean-ups are enabled, the last checkpoint of each day is therefore kept too.
+   */
   async #removeCheckpoint(store: TableStore, version: number): Promise<void> {
     if (version < 0 || version >= this.checkpointVersion) return;
     const before = commitName(Math.max(0, version - 1));

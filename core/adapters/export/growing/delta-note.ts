@@ -1,4 +1,8 @@
-/** The hidden note of a Delta table. It has what the log can lose, because other programs delete old commits. */
+/**
+ * Reads and writes the "note", a hidden JSON file in a subscriber's Delta Lake table.
+ * It records which feed the table belongs to, its columns, and which periods of the feed are in which file.
+ * The table's log cannot keep these facts, because other programs delete old commits.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
@@ -12,30 +16,39 @@ import { runShape } from './shapes.ts';
 import type { StoredFile, TableStore } from './store.ts';
 
 export const NOTE = '.vouchsafe-table';
-/** Trino's vacuum deletes old files everywhere except in the log. The note itself must outlast a deleted log. */
+/**
+ * The note is stored twice. This copy is in the log's folder, the only one in which Trino's vacuum deletes no old files.
+ * The original is outside, so it survives if the log is deleted.
+ */
 const COPY = `${LOG}/_vouchsafe_table`;
 
-/** A single feed has the list that released versions read. */
+/**
+ * The periods of a file. A table with one feed stores a list, which older releases can read.
+ * A table with many machines stores the text of `FilePeriods`.
+ */
 const runsShape = z.union([z.array(runShape), z.string().refine(FilePeriods.isText)]);
 
 const noteShape = z.object({
   version: z.literal(1),
-  /** In a fleet's table, the fleet's `tableId`. */
+  /** The id of the feed's listing. For a fleet (many machines in one table), it is the fleet's `tableId`. */
   listing: z.string(),
   compact: z.boolean(),
   columns: z.array(heldColumn),
-  /** Counts only while the log has no number of rows. */
+  /** The row count. It is used only if the log does not record one. */
   rows: z.int().nullable(),
   /** Files that were modified up to this time have been checked. Copying a table changes all their times. */
   checkedMs: z.number(),
-  /** The files whose names do not tell their periods. A file that is not listed here is read. */
+  /** The files whose periods cannot be derived from their names. If such a file is not listed here, its rows are read to find them. */
   files: z.record(z.string(), z.object({ sha256: z.string().nullable(), runs: runsShape })),
-  /** By the key of each machine. */
+  /** The listings from which each machine's periods came, by the machine's key. */
   machines: z.record(z.string(), listingsShape).optional(),
 });
 export type Note = z.infer<typeof noteShape>;
 
-/** Prefers the note to its copy, which released versions do not write. `isIntact` is false if one of them is lost or outdated. */
+/**
+ * Returns the note, or its copy if the note is lost. The note comes first, because older releases do not update the copy.
+ * `isIntact` is false if the two differ.
+ */
 export async function readNote(store: TableStore): Promise<{ readonly note: Note | undefined; readonly isIntact: boolean }> {
   const read = async (name: string) => noteShape.safeParse(jsonLines(await store.read(name))[0]).data;
   const note = await read(NOTE);

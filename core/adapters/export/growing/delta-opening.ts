@@ -1,4 +1,7 @@
-/** Opens a Delta table, and refuses one that belongs to something else or that another program has changed. */
+/**
+ * Opens the Delta Lake table in which a subscriber collects its data, and caches the table's state between calls.
+ * It refuses a folder that holds other data, and a table whose rows or rules another program has changed.
+ */
 import { randomUUID } from 'node:crypto';
 import type { AppError } from '../../../base/app-error.ts';
 import { decodeCommit } from './delta-actions.ts';
@@ -16,7 +19,7 @@ import { lookUp, type StoredFile, type TableAccess, type TableStore } from './st
 
 const ATTEMPTS_MAX = 5;
 const STAGED = '.vouchsafe-commit';
-/** File managers put such files into a folder that the user sees as empty. */
+/** Whether a file is ignored when we decide if a folder is empty. These are our own metadata, and the hidden files of file managers. */
 const isIncidental = (name: string) =>
   name === LOG || name === ORIGINS || /^(\.DS_Store|\.directory|\.vouchsafe.*|desktop\.ini|Thumbs\.db)$/.test(name);
 /** Refuses a file outside the table's folder, and a hidden one such as the log. */
@@ -26,9 +29,10 @@ interface Refused {
   readonly log: DeltaLog;
   readonly refusal: AppError;
 }
-/** A table is read again only if a file differs from what this process has read or written. */
+/** The cached tables. A table is read again only if a file differs from what this process has read or written. */
 const opened = new Map<string, TableState | Refused>();
 
+/** Runs `work` with the table. If the table has changed meanwhile (`StaleTable`), reads it again and retries. */
 export async function withDeltaTable<Result>(
   access: TableAccess,
   purpose: Purpose,
@@ -63,7 +67,8 @@ async function requireCurrent(store: TableStore, table: TableState | Refused, pu
 
 async function read(access: TableAccess): Promise<TableState | Refused> {
   const { store, target } = access;
-  // The log comes first, because each file exists before its commit.
+  // Read the log before listing the folder.
+  // A file is written before its commit, so the listing then includes every file that the log names.
   const log = await DeltaLog.read(store);
   const listing = new Map<string, StoredFile>();
   for await (const file of store.list('')) listing.set(file.name, file);
@@ -79,7 +84,7 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
 
   const committed = log.lastOwn?.vouchsafe.columns ?? [];
   const columns = note !== undefined && note.columns.length > committed.length ? note.columns : committed;
-  // If a checkpoint has replaced the commits, only the number of rows shows that they were changed.
+  // If a checkpoint has replaced our commits, only the row count can show that another program has changed the data.
   const rows = log.isComplete && log.lastOwn === undefined ? log.rows : null;
   const expectedRows = log.committedRows === undefined ? note?.rows : log.committedRows;
   const hasOtherRows = rows !== null && rows !== (expectedRows ?? rows);
@@ -95,7 +100,9 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
   return { snapshotId: randomUUID(), log, inventory, replaced, origins, cleanup: new LogCleanup(log, origins), columns, note };
 }
 
-/** The first release of feeds stages each commit in a hidden file, which a crash can leave behind. */
+/**
+ * Completes a commit that a crash has interrupted. The first release with feeds wrote each commit to a hidden file before publishing it.
+ */
 async function finishStaged(store: TableStore, exists: (name: string) => boolean): Promise<void> {
   const bytes = (await store.read(STAGED)) ?? new Uint8Array();
   const actions = decodeCommit(bytes) ?? [];

@@ -1,4 +1,7 @@
-/** The table properties that a user sets with another program, and that Vouchsafe obeys. */
+/**
+ * Reads the standard Delta Lake properties of a subscriber's table: whether it is append-only, and how long replaced files and old commits
+ * are kept. The user sets them with another program, such as Spark, and Vouchsafe obeys them.
+ */
 import type { Action } from './delta-actions.ts';
 
 type Table = Pick<Action, 'metaData'>;
@@ -14,18 +17,23 @@ const propertyOf = ({ metaData }: Table, name: string) => metaData?.configuratio
 
 export const isAppendOnly = (table: Table) => propertyOf(table, 'appendOnly') === 'true';
 
-/** The file of a `delivery` event must stay for an hour, also if the property says less. */
+/**
+ * Returns how long a replaced file is kept.
+ * This is at least an hour, because the receiver of a `delivery` event may still need the file that the event names.
+ */
 export function fileRetentionMs(table: Table): number {
   const text = propertyOf(table, 'deletedFileRetentionDuration');
   return text === undefined ? REPLACED_MS : Math.max(HOUR_MS, intervalMs(text));
 }
 
-/** Infinite unless the user has asked for a clean-up. */
+/** Returns how long commits are kept. This is infinite unless the user has set a retention time. */
 export function logRetentionMs(table: Table): number {
   return propertyOf(table, 'enableExpiredLogCleanup') === 'false' ? Infinity : intervalMs(propertyOf(table, 'logRetentionDuration') ?? '');
 }
 
-/** Reads a text such as "interval 1 week 2 days". Any other text is infinite, because a guess could delete too early. */
+/**
+ * Parses a duration such as "interval 1 week 2 days". Returns Infinity for any other text, because a guess could delete files too early.
+ */
 function intervalMs(text: string): number {
   const parts = [...text.matchAll(PART)];
   if (parts.length === 0 || !/^(interval)?\s*$/.test(text.replaceAll(PART, ''))) return Infinity;

@@ -1,4 +1,7 @@
-/** The protocol, the schema and the statistics of a subscription's Delta table. */
+/**
+ * Builds the metadata of the Delta Lake table in which a subscriber collects its data: the protocol version, the schema, and each file's
+ * statistics. It also checks that other programs have added no rules that our files could break.
+ */
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { uniqueNames } from '../../../dataset/table/exported.ts';
@@ -9,14 +12,19 @@ import { jsonLines } from './files.ts';
 
 /** The oldest protocol, which every reader knows. */
 export const PROTOCOL = { minReaderVersion: 1, minWriterVersion: 2 };
-/** Up to this version, a writer of whole files has no duties beyond the table's constraints. */
+/**
+ * The highest writer protocol that we accept. Up to this version, a program that writes whole files must only obey the table's constraints.
+ */
 const WRITER_VERSION_MAX = 4;
 
 const fieldShape = z.object({ name: z.string(), type: z.unknown(), nullable: z.boolean(), metadata: z.record(z.string(), z.unknown()) });
 const schemaShape = z.object({ fields: z.array(fieldShape) });
 const fieldsIn = ({ schemaString }: MetaData) => schemaShape.safeParse(jsonLines(schemaString)[0]).data?.fields ?? [];
 
-/** Spark refuses spaces and most punctuation in names, and it ignores case. A name depends only on the columns before it. */
+/**
+ * Derives column names from the titles. Spark refuses spaces and most punctuation in names, and it ignores case.
+ * A name depends only on the columns before it, so adding a column renames no other.
+ */
 export function namesOf(columns: readonly HeldColumn[]): string[] {
   const names = columns.map(({ title }) => title.replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '_').replaceAll(/^_|_$/g, '') || 'column');
   return uniqueNames([TIME_NAME, ...names], '_', (name) => name.toLowerCase());

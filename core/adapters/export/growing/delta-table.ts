@@ -1,6 +1,9 @@
 /**
- * Adds deliveries to a Delta table, repairs it and compacts it (docs/spec/deliveries.md).
- * Invariants: a file is complete before its commit. The state changes only after the store, so it stays valid after a failure.
+ * Adds deliveries to a subscriber's Delta Lake table, repairs the table, and merges its small files (docs/spec/deliveries.md).
+ * A delivery is one bought period of a feed, and a fleet's table holds the feeds of many machines.
+ * The "note" is our own metadata file in the table (delta-note.ts).
+ * Invariants: a file is complete before its commit.
+ * The state in memory changes only after the store has changed, so it stays valid after a failure.
  */
 import { randomUUID } from 'node:crypto';
 import type { Table } from '../../../dataset/table/table.ts';
@@ -33,9 +36,12 @@ import {
 } from './shapes.ts';
 import type { TableAccess } from './store.ts';
 
-/** A reader opens the last checkpoint, and the commits after it. */
+/** The number of commits between two checkpoints. A reader must open the last checkpoint and every commit after it. */
 const CHECKPOINT_COMMITS = { usual: 100, max: 500 };
-/** A large checkpoint waits for one commit for each so many of its files, which limits its cost for a delivery. */
+/**
+ * A large table gets checkpoints less often: it waits one commit for every 100 files.
+ * This limits the average cost of checkpoints per delivery.
+ */
 const CHECKPOINT_FILES = 100;
 
 /** What a process knows of a table between two calls. */
@@ -120,7 +126,10 @@ export class DeltaTable implements GrowingTable {
     if (!isNew && this.#access.target.fleet !== undefined) await this.#addFleetColumns();
   }
 
-  /** Readers see a fleet's new columns at once. The files stay as they are, so their rows are null there. */
+  /**
+   * Adds a fleet's new columns to the schema, so readers see them at once.
+   * Existing files are not rewritten, and their rows are null in these columns.
+   */
   async #addFleetColumns(): Promise<void> {
     const { store, target } = this.#access;
     const { log } = this.#state;
@@ -234,7 +243,7 @@ export class DeltaTable implements GrowingTable {
     try {
       await this.#commit({ operation: 'OPTIMIZE' }, removed, [merged]);
     } catch (error) {
-      // Otherwise each retry would leave one more file on a disk that may be full.
+      // Make the next clean-up search for the uncommitted file. Otherwise each retry would add one more file to a disk that may be full.
       this.#state.replaced.searchedMs = 0;
       throw error;
     }
@@ -276,9 +285,9 @@ export class DeltaTable implements GrowingTable {
     const leaving = removed.flatMap((name) => log.files.get(name) ?? []);
     const coming = added.map(({ add }) => ({ ...add, dataChange }));
     actions.push(log.rowCountAfter(leaving, coming));
-    // In this order, a commit that has lost its last lines doubles no rows.
+    // Write the removals before the additions, so a truncated commit cannot duplicate rows.
     for (const { path, size, partitionValues } of leaving) {
-      // A reader of the change feed needs the size.
+      // Readers of Delta's change data feed need the size.
       const remove = { path, deletionTimestamp: timestamp, dataChange, extendedFileMetadata: true, partitionValues, size };
       actions.push({ remove });
     }

@@ -1,4 +1,4 @@
-/** Reads and writes the files of a growing table. */
+/** File helpers for the Delta Lake table or CSV file in which a subscriber collects its data. */
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -17,8 +17,8 @@ export async function writeFlushed(path: string, flags: 'w' | 'a', pieces: Piece
 }
 
 /**
- * Returns the name under which a folder's next file is written. Readers of the folder skip names that begin with a dot.
- * The name is always the same, so a crash leaves nothing that must be searched for among thousands of files.
+ * Returns the temporary path to which a folder's next file is written. Readers of the folder skip names that begin with a dot.
+ * The name is always the same, so after a crash we need not search thousands of files for leftovers.
  */
 export const partialIn = (folder: string, name = 'vouchsafe') => join(folder, `.${name}.partial`);
 

@@ -1,4 +1,7 @@
-/** Keeps the files of a Delta table in a folder. */
+/**
+ * Stores the files of a subscriber's Delta Lake table in a local folder.
+ * Each file is written under a temporary name first, so readers never see it incomplete.
+ */
 import { createReadStream, existsSync, type Stats, statSync } from 'node:fs';
 import { link, mkdir, opendir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -15,7 +18,7 @@ export function folderStore(location: string): TableStore {
   };
   const staging = async <Result>(name: string, pieces: Pieces, publish: (partial: string, path: string) => Promise<Result>) => {
     const partial = partialIn(location);
-    // After a crash, this name can be a second link to a commit.
+    // Delete the temporary file instead of overwriting it, because after a crash it can still be a hard link to a commit.
     await rm(partial, { force: true });
     try {
       await writeFlushed(partial, 'w', pieces);
@@ -28,7 +31,7 @@ export function folderStore(location: string): TableStore {
   return {
     location,
     async *list(folder, after = '') {
-      // A fleet's log has too many names to hold them all.
+      // Stream the names, because the log of a table with many machines has too many to hold in memory.
       for await (const entry of (await opendir(at(folder), { bufferSize: PAGE_FILES }).catch(unlessMissing)) ?? []) {
         const name = folder + entry.name;
         const found = name > after ? find(name) : undefined;
@@ -52,7 +55,10 @@ function storedFile(name: string, { size, mtimeMs, ctimeMs }: Stats): StoredFile
   return { name, size, modifiedMs: Math.floor(mtimeMs), stamp: [size, mtimeMs, ctimeMs].join(' ') };
 }
 
-/** A hard link fails if its name exists, whereas a rename would replace another program's commit. */
+/**
+ * Gives a file its final name, or returns false if that name exists.
+ * It uses a hard link, because a rename would replace another program's commit.
+ */
 async function publishIfAbsent(partial: string, path: string): Promise<boolean> {
   try {
     await link(partial, path);

@@ -1,6 +1,7 @@
 /**
- * The table that a subscription's deliveries go into: a Delta table, or one CSV file (docs/spec/deliveries.md).
- * One caller at a time may use a table.
+ * The entry points for a "growing table", in which a subscriber collects its deliveries.
+ * A delivery is one bought period of a feed, such as an hour of readings.
+ * The table is either a Delta Lake table or one CSV file (docs/spec/deliveries.md). Only one caller at a time may use a table.
  */
 import { access, constants, mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -12,7 +13,7 @@ import { folderStore } from './folder-store.ts';
 import { holdsOtherData } from './refusals.ts';
 import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery, Purpose, TableStatus, WithReceived } from './shapes.ts';
 
-/** Checks that the table can be written, and sets whether it compacts. Returns that setting. */
+/** Checks that the table can be written, and sets whether its small files are merged. Returns that setting. */
 export function chooseTable(target: GrowingTarget, compact: CompactChoice, signal?: AbortSignal): Promise<boolean> {
   return withGrowing(target, 'choose', signal, async (table) => {
     await table.choose(compact);
@@ -25,7 +26,7 @@ export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise
   return withGrowing(target, 'check', signal, async (table) => statusOf(table));
 }
 
-/** Checks the files of these periods without creating or repairing the table. The periods of a damaged file count as missing. */
+/** Reports which of `periods` the table lacks, without creating or repairing it. The periods of a damaged file count as missing. */
 export function deliveriesHeld(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
   return withGrowing(target, 'read', signal, async (table) => {
     const isHeld = (period: number) => table.periods.has(period) && !table.isFromOtherListing(period);

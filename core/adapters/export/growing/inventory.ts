@@ -1,4 +1,8 @@
-/** Compares the files of a Delta table with its log, and finds out which periods they hold. It writes nothing. */
+/**
+ * Compares the files of a subscriber's Delta Lake table with its log, to find missing and damaged files.
+ * It also determines which periods of the feed (such as hours of readings) the intact, or "sound", files hold.
+ * To avoid reading every file, it uses their names and the "note", our metadata file in the table. It writes nothing.
+ */
 import type { HeldColumn } from './columns.ts';
 import { type Content, type DataFile, hashOf, hasWholePeriods, isMerged, isPeriodFile, periodsInName, scanFile } from './data-files.ts';
 import type { Add } from './delta-actions.ts';
@@ -10,7 +14,10 @@ import { StaleTable } from './refusals.ts';
 import { periodFileName } from './shapes.ts';
 import { PAGE_FILES, requireUnchanged, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
-/** What a file held when it had this stamp. A damaged file has no content. */
+/**
+ * Cached results of checking files, by name. A result is valid while the file has the same `stamp`, which changes with each modification.
+ * `content` is null for a damaged file.
+ */
 type Verdicts = Map<string, { readonly stamp: string; readonly content: Content | null }>;
 const verdictsOfTables = new Map<string, Verdicts>();
 
@@ -28,12 +35,12 @@ export class Inventory {
   readonly files = new Map<string, DataFile>();
   /** The files of the table that are missing or damaged. */
   readonly damaged = new Set<string>();
-  /** The sound files of which a repair keeps only these periods. */
+  /** Intact files that a repair must rewrite, each with the periods to keep. */
   readonly partial = new Map<DataFile, FilePeriods>();
   /** The periods that have all their rows in sound files. */
   readonly periods = new MachinePeriods();
   checkedMs: number;
-  /** Whether files had to be read that the note could describe. */
+  /** Whether saving the note again would spare us from reading some files next time. */
   isNoteOutdated = false;
   readonly #log: DeltaLog;
   readonly #columns: readonly HeldColumn[];
@@ -73,13 +80,13 @@ export class Inventory {
     if (!isMerged(name)) this.#verdicts.delete(name);
   }
 
-  /** Call it when a file has left the folder. */
+  /** Call this after a file was deleted or renamed. */
   forget(name: string): void {
     this.listing.delete(name);
     this.#verdicts.delete(name);
   }
 
-  /** Makes the next inventory report the file. */
+  /** Makes the next inventory report the file as damaged. */
   markDamaged({ name, stamp }: StoredFile): void {
     this.#verdicts.set(name, { stamp, content: null });
   }
@@ -89,7 +96,7 @@ export class Inventory {
     return requireUnchanged(store, names, this.listing);
   }
 
-  /** Looks at the next page of the table's files, so a check costs the same at any age. @throws StaleTable */
+  /** Checks the next page of files for changes. One page at a time keeps the cost constant as the table grows. @throws StaleTable */
   async checkPage(store: TableStore): Promise<void> {
     if (this.#unchecked.length === 0) this.#unchecked = [NOTE, ...this.files.keys()].sort();
     const page = await store.lookUpPage(this.#unchecked.slice(0, PAGE_FILES));
@@ -111,13 +118,16 @@ export class Inventory {
     return periods.values().every((period) => this.periods.has(period));
   }
 
-  /** False if a replaced file is known to be damaged, or to have a period that the table lacks. */
+  /**
+   * Whether the table may hold all periods of a file that was replaced.
+   * Returns false if the file is known to be damaged, or to have a period that the table lacks.
+   */
   mayCover(stored: StoredFile): boolean {
     const content = this.#contentOfReplaced(stored);
     return content === undefined || (content !== null && this.covers(content.periods));
   }
 
-  /** Returns undefined for a damaged file. */
+  /** Returns the periods in a file that was replaced, or undefined if the file is damaged. */
   async periodsOfReplaced(access: TableAccess, stored: StoredFile): Promise<FilePeriods | undefined> {
     if (this.#contentOfReplaced(stored) === undefined)
       this.#verdicts.set(stored.name, { stamp: stored.stamp, content: await scanFile(access, stored) });
@@ -138,7 +148,8 @@ export class Inventory {
     const lost = [...this.damaged].filter((name) => !hasWholePeriods(name));
     if (lost.length === 0) return;
     const foreign = [...this.files.values()].filter(({ stored }) => !hasWholePeriods(stored.name));
-    // The lost file of another program may have had a part of any period that is in such files.
+    // Another program may spread a period over several files, so the periods of its lost file are now incomplete.
+    // If we do not know them, we drop all periods in that program's files.
     for (const { periods } of new Set(lost.flatMap((name) => this.#known(name) ?? foreign)))
       for (const [machine, period] of periods.values()) this.periods.of(machine).delete(period);
     for (const file of foreign.filter(({ periods }) => !this.covers(periods))) {
@@ -149,7 +160,7 @@ export class Inventory {
 
   /** Without a complete log, the table takes each period from the largest sound file that has it. */
   async #salvage(access: TableAccess): Promise<void> {
-    // Another program's files have whole periods only together.
+    // Use another program's files only if all are intact, because a period may be spread over them.
     const foreign: (DataFile | null)[] = [];
     for (const name of this.#noted.keys()) if (!hasWholePeriods(name)) foreign.push(await this.#soundFile(access, name));
     if (foreign.every((file) => file !== null)) for (const file of foreign) this.include(file);
@@ -185,7 +196,7 @@ export class Inventory {
     return content && { stored, add, periods: content.periods, sha256: content.sha256 };
   }
 
-  /** Reads a file only if it is unknown, or has been modified. Returns null if it is damaged. */
+  /** Returns a file's hash and periods, or null if it is damaged. Reads the file only if it is unknown or has been modified. */
   async #check(access: TableAccess, stored: StoredFile, add: Add): Promise<Content | null> {
     const verdict = this.#verdicts.get(stored.name);
     const known = this.#known(stored.name);

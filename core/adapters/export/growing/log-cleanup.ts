@@ -1,6 +1,7 @@
 /**
- * Deletes the expired part of a Delta log, as "Metadata Cleanup" in Delta's PROTOCOL.md describes.
- * Invariant: a commit is deleted only after the origin of its delivery has been copied.
+ * Deletes expired commits and checkpoints from the log of a subscriber's Delta Lake table, as "Metadata Cleanup" in Delta's PROTOCOL.md
+ * describes. A commit also records the origin of its data: the offer, the dataset's hash and the terms of use.
+ * Invariant: a commit is deleted only after origins.ts has copied that record.
  */
 import { systemClock } from '../../system/system-clock.ts';
 import { COMMIT, checkpointName, commitName, type DeltaLog, LOG, versionOf } from './delta-log.ts';

@@ -1,9 +1,16 @@
-/** Remembers from which listing each period of a machine came. Two listings of one machine can both sell the same period. */
+/**
+ * In a table that collects many machines (a fleet), this records from which listing each period of a machine came.
+ * A listing is a feed that is offered to buyers, and a period is one time slice of it, such as an hour.
+ * The record is needed because two listings of one machine can both sell the same period.
+ */
 import { z } from 'zod';
 import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { folded, type GrowingTarget, runShape } from './shapes.ts';
 
-/** A period is from `current`, unless `earlier` has it. An ordinary delivery therefore changes nothing here. */
+/**
+ * A period comes from the listing `current`, unless `earlier` has it under another listing's id.
+ * An ordinary delivery therefore does not change this record.
+ */
 export const listingsShape = z.object({ name: z.string(), current: z.string(), earlier: z.record(z.string(), z.array(runShape)) });
 export type MachineListings = z.infer<typeof listingsShape>;
 
@@ -12,7 +19,10 @@ export function listingOf({ current, earlier }: MachineListings, period: number)
   return found?.[0] ?? current;
 }
 
-/** Returns the name of another machine that has the target's listing, or the same name in another case. */
+/**
+ * Returns the name under which the table already knows the target's machine, if that name differs.
+ * This is a machine with the same listing, or one whose name differs only in letter case.
+ */
 export function otherNameOf(machines: readonly MachineListings[], { fleet, listingId }: GrowingTarget): string | null {
   const own = fleet?.machine ?? '';
   const foldedOwn = folded(own);
@@ -21,7 +31,7 @@ export function otherNameOf(machines: readonly MachineListings[], { fleet, listi
   return machines.find((machine) => machine.name !== own && isSame(machine))?.name ?? null;
 }
 
-/** Returns the listings after `listingId` has added a period to those that are `held`. */
+/** Returns the record after `listingId` has delivered `period`. `held` are the machine's periods that the table already has. */
 export function withPeriod(listings: MachineListings, held: PeriodSet, listingId: string, period: number): MachineListings {
   if (listingOf(listings, period) === listingId) return listings;
   const others = Map.groupBy(held.list(), (each) => listingOf(listings, each));

@@ -1,4 +1,7 @@
-/** Which periods of which machines a table or a file holds. A single feed is one machine with an empty key. */
+/**
+ * Sets of (machine, period) pairs, which say what data a subscriber's table or one of its files holds.
+ * A period is a numbered time slice of a feed, such as an hour. A table with a single feed uses the empty string as its machine.
+ */
 import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 
 /** `machine` comes from `machineKey`. */
@@ -32,7 +35,9 @@ export class MachinePeriods {
   }
 }
 
-/** The periods of one file. They are one text, because a set for each machine in each file would take ten times the memory. */
+/**
+ * The periods of one file. They are packed into one string, because a set for each machine in each file would take ten times the memory.
+ */
 export class FilePeriods {
   /** Runs of the form `MACHINE:FIRST:COUNT`, in ascending order and with spaces between them. */
   readonly text: string;

@@ -1,4 +1,8 @@
-/** Copies each delivery's offer, root and terms out of the log. Other programs delete commits after 30 days without being asked. */
+/**
+ * Preserves where the data in a subscriber's Delta Lake table came from.
+ * The commit of each delivery records its origin: the offer, the dataset's root hash and the terms of use.
+ * Other programs delete commits after 30 days by default, so this code copies the origins into separate JSON files.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
@@ -8,7 +12,7 @@ import { DAY_MS, logRetentionMs } from './delta-properties.ts';
 import { jsonLines } from './files.ts';
 import { lookUp, type TableStore } from './store.ts';
 
-/** Readers skip a folder whose name begins with `_`. So does VACUUM, except in Trino. */
+/** The folder of the copies. Delta readers skip a folder whose name begins with `_`. So does VACUUM, except in Trino. */
 export const ORIGINS = '_vouchsafe';
 const STEP_COMMITS = 500;
 
@@ -25,7 +29,7 @@ const deliveryCommit = z.object({
   }),
 });
 
-/** After the loss of a whole log, the versions begin again under a new id. */
+/** File names include a hash of the table's id, because after the loss of a whole log the versions restart under a new id. */
 const prefixOf = ({ metaData }: DeltaLog) => `${ORIGINS}/deliveries-${hash('sha256', metaData?.id ?? '').slice(0, 8)}-`;
 const padded = (version: number) => String(version).padStart(10, '0');
 export const originsName = (log: DeltaLog, first: number, last: number) => `${prefixOf(log)}${padded(first)}-${padded(last)}.json`;

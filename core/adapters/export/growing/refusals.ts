@@ -1,11 +1,14 @@
-/** The errors of a subscription's growing table. */
+/**
+ * The errors of writing to the Delta Lake table or CSV file in which a subscriber collects its deliveries.
+ * A delivery is one bought period of a feed, such as an hour of readings.
+ */
 
 import { AppError } from '../../../base/app-error.ts';
 import { say, verbatim } from '../../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import { NO_PROFILE_KEYS, profileRemedy } from '../../blobs/bucket-settings.ts';
 
-/** The table is not as it was read, usually because another program has committed first. The caller reads it again. */
+/** The table has changed since we read it, usually because another program has committed first. The caller reads it again. */
 export class StaleTable extends Error {}
 
 export function holdsOtherData(path: string): AppError {

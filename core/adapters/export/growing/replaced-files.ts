@@ -1,5 +1,6 @@
 /**
- * Deletes the files that compaction has replaced long enough ago, or that a crash has left.
+ * Deletes obsolete data files from a subscriber's Delta Lake table: small files that were merged longer ago than the retention time, and
+ * leftovers of a crash. Each file holds some periods of a feed, such as hours of readings.
  * Invariant: a file is deleted only if the table has all its periods in other files.
  */
 import { systemClock } from '../../system/system-clock.ts';
@@ -12,7 +13,10 @@ import type { StoredFile, TableAccess } from './store.ts';
 const STEP_FILES = 500;
 
 export class ReplacedFiles {
-  /** When a search last found nothing. A fleet has too many files for a search with each delivery. */
+  /**
+   * When a search for expired files last found nothing.
+   * The next search waits an hour, because a large table has too many files to search after each delivery.
+   */
   searchedMs = 0;
   readonly #log: DeltaLog;
   readonly #inventory: Inventory;
@@ -33,13 +37,14 @@ export class ReplacedFiles {
       const removedMs = tombstones.get(name)?.deletionTimestamp ?? (isMerged(name) ? 0 : modifiedMs);
       return removedMs <= untilMs && !files.has(name) && hasWholePeriods(name) && this.#inventory.mayCover(stored);
     };
-    // What only another program has replaced is left to its VACUUM.
+    // If Vouchsafe does not merge this table's files, another program has replaced them.
+    // We do not delete them, because that program's VACUUM does.
     const expired = compact || listing.keys().some(isMerged) ? [...listing.values().filter(isExpired).take(STEP_FILES)] : [];
     if (expired.length === 0) this.searchedMs = nowMs;
     return expired;
   }
 
-  /** @throws StaleTable */
+  /** Deletes the next batch of expired files. @throws StaleTable */
   async delete(access: TableAccess, compact: boolean): Promise<void> {
     const { store } = access;
     const inventory = this.#inventory;

@@ -1,4 +1,8 @@
-/** What the writers of a subscription's growing table are given (docs/spec/deliveries.md). It is plain data for the data process. */
+/**
+ * The types and schemas for a "growing table", in which a subscriber collects its deliveries (docs/spec/deliveries.md). A delivery is one
+ * bought period of a feed, and a listing is the feed's entry in the catalogue. A fleet collects many machines in one table, whose columns
+ * its template defines. The arguments are plain data, because they are sent to a separate process.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../../../base/company-name.ts';
@@ -22,7 +26,7 @@ export function requiredColumns<Column extends Pick<ListedSeries, 'optional'>>(c
   return columns.slice(0, columns.findLastIndex(({ optional }) => !optional) + 1);
 }
 
-/** Whether a period has met its fleet's template, and in English why not. */
+/** Whether a delivered period has met its fleet's template. If not, `reason` explains why, in English. */
 export const writtenCheck = z.object({ result: z.enum(checkResults), reason: z.string().max(1000) });
 export type WrittenCheck = z.infer<typeof writtenCheck>;
 
@@ -31,14 +35,17 @@ export const growingTarget = z.object({
   path,
   bucket: bucketAccess.nullable(),
   listingId: hexOfLength(32),
-  /** Set for a fleet's table, which belongs to `tableId` instead of one listing. Choosing or maintaining it needs no machine. */
+  /**
+   * Set for a fleet's table, which belongs to `tableId` instead of one listing.
+   * `machine` may be null for calls that only set up or maintain the table.
+   */
   fleet: z.object({ tableId: hexOfLength(32), machine: z.string().min(1).max(80).nullable() }).optional(),
-  /** Those of the subscribed version, or of the fleet's template. */
+  /** The columns of the feed's subscribed version, or of the fleet's template. */
   columns: z.array(listedSeries).max(COLUMNS_MAX),
-  /** Gives a fleet's table the columns for {@link WrittenCheck}. A table that has them fills them anyway. */
+  /** Whether to add the columns for {@link WrittenCheck} to a fleet's table. Once a table has them, they are always filled. */
   checkColumns: z.boolean().optional(),
   cadence: cadenceSchema,
-  /** Applies unless the table has a setting of its own. */
+  /** Whether small files are merged. A setting that is stored in the table takes precedence. */
   compact: z.boolean(),
 });
 export type GrowingTarget = z.infer<typeof growingTarget>;
@@ -49,16 +56,19 @@ export type CompactChoice = z.infer<typeof compactChoice>;
 /** The fleet or listing that a table belongs to. */
 export const contentIdOf = ({ fleet, listingId }: GrowingTarget) => fleet?.tableId ?? listingId;
 
-/** Names that differ only in case are one name, as they are for many databases. */
+/** Normalises a name for comparison. Letter case is ignored, as in many databases. */
 export const folded = (name: string) => name.normalize().toLowerCase();
 
-/** Stands for a machine in file names. Its name could hold a slash, or differ from another only in case. A single feed has no name. */
+/**
+ * Returns the hash that identifies a machine in file names. The name itself could contain a slash, or differ from another only in case.
+ * A table with a single feed uses the empty string.
+ */
 export const machineKey = (name: string | null | undefined) => (name ? hash('sha256', name).slice(0, 16) : '');
 
 /** `key` comes from {@link machineKey}. */
 export const periodFileName = (period: number, key = '') => `period-${String(period).padStart(10, '0')}${key && `-${key}`}.parquet`;
 
-/** The first period, and the number of periods in a row. */
+/** A run of consecutive periods: the first period, and their number. */
 export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
 
 export const periodList = z.array(z.int().min(0));
@@ -76,7 +86,7 @@ export const paidDeliveries = z.array(
 export type PaidDelivery = z.infer<typeof paidDeliveries>[number];
 
 export interface TableStatus {
-  /** While this stays the same, no period was found to be lost. */
+  /** Changes whenever the table is read again. While it stays the same, no period was found to be lost. */
   readonly snapshotId: string;
   /** The names of the table's files that are missing or damaged. */
   readonly damaged: readonly string[];
@@ -92,7 +102,7 @@ export interface Holdings extends TableStatus {
   readonly missing: readonly number[];
   /** Those of the missing periods that the machine has from another listing. They cannot be added. */
   readonly taken: readonly number[];
-  /** Set if the table knows the listing or the machine under another name. Adding its periods would double them. */
+  /** Set if the table knows the listing or the machine under another name. Adding its periods would then duplicate rows. */
   readonly otherName: string | null;
   /** The machine's highest period, if any of its periods come from another listing. Otherwise -1. */
   readonly lastOfOtherFeeds: number;
@@ -117,7 +127,7 @@ export interface GrowingTable {
   otherName(): string | null;
   isFromOtherListing(period: number): boolean;
   lastOfOtherFeeds(): number;
-  /** Looks at the files of these held periods. @throws StaleTable */
+  /** Checks that the files of these periods are unchanged. @throws StaleTable */
   verify(periods: readonly number[]): Promise<void>;
   /** Returns the name of a held period's own file while that exists, and otherwise those of the files that have its rows. */
   filesOf(period: number): Promise<string[]>;

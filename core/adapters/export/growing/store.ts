@@ -1,4 +1,7 @@
-/** Where the files of a Delta table are: in a folder, or in a bucket. Names are relative to the table, with `/` after a folder. */
+/**
+ * The storage interface for the files of a subscriber's Delta Lake table. It is implemented for a local folder and for an S3 bucket.
+ * File names are relative to the table, and use `/` as the separator.
+ */
 import type { Pieces } from './files.ts';
 import { StaleTable } from './refusals.ts';
 import type { GrowingTarget } from './shapes.ts';
@@ -9,7 +12,7 @@ export const PAGE_FILES = 1000;
 export interface StoredFile {
   readonly name: string;
   readonly size: number;
-  /** By the clock of the store. */
+  /** The modification time, by the clock of the store. */
   readonly modifiedMs: number;
   /** Changes whenever the content may have changed. */
   readonly stamp: string;
@@ -20,7 +23,10 @@ export interface TableStore {
   readonly location: string;
   /** Lists a folder without the content of its subfolders. `folder` is empty or ends in `/`. Only names that sort after `after` count. */
   list(folder: string, after?: string): AsyncIterable<StoredFile>;
-  /** Looks up the first of these ascending names, and as many further ones as one request covers. A missing file is undefined. */
+  /**
+   * Looks up as many of the sorted `names` as one request can cover, beginning with the first.
+   * Returns at least one entry, with undefined for a missing file.
+   */
   lookUpPage(names: readonly string[]): Promise<(StoredFile | undefined)[]>;
   /** Returns null if the file is missing. */
   read(name: string): Promise<Uint8Array | null>;
@@ -52,7 +58,7 @@ export async function lookUp(store: TableStore, names: Iterable<string>): Promis
   return files;
 }
 
-/** A file that `known` lacks must be missing. @throws StaleTable */
+/** Throws if one of these files was created, changed or deleted, compared with `known`. @throws StaleTable */
 export async function requireUnchanged(store: TableStore, names: Iterable<string>, known: ReadonlyMap<string, StoredFile>): Promise<void> {
   const wanted = [...names];
   const found = await lookUp(store, wanted);

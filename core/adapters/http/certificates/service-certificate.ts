@@ -65,7 +65,7 @@ function followChanges(server: SecureServer, certificate: ChangingCertificate): 
   const closed = new AbortController();
   const replace = (pair: CertificatePair) => {
     server.setSecureContext(readCertificate(pair));
-    // A client notices the change at its next handshake, and then looks for the new network file.
+    // Make clients reconnect. They see the new certificate in the handshake, and then look for the new network file.
     server.closeIdleConnections();
   };
   server.once('listening', () => certificate.watch(replace, closed.signal));

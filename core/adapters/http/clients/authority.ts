@@ -1,5 +1,6 @@
 /**
- * Provides a basic connection to any authority, and a client with which an operator controls their own authority.
+ * HTTP clients for an authority, the service with which one of a network's companies admits members and issues keys (also called PKG).
+ * This file has a basic connection to any authority, and the client with which an operator controls their own.
  * docs/spec/formats-authorities.md describes the routes.
  */
 
@@ -84,7 +85,7 @@ export class AuthorityOperatorClient {
     return this.connection.requestJson(request, approvalListSchema);
   }
 
-  /** Returns the further roles that members have asked for. An older authority has none. */
+  /** Returns the members' requests for an additional role. The list is empty if the authority is too old to support them. */
   async roles(): Promise<RequestedRole[]> {
     const request = { method: 'GET', path: '/v3/roles', signer: this.signer, responseBytesMax: 32 << 20 };
     try {
@@ -103,7 +104,7 @@ export class AuthorityOperatorClient {
     });
   }
 
-  /** Returns the names that members have asked for. An older authority has none. */
+  /** Returns the members' requests for a confirmed name. The list is empty if the authority is too old to support them. */
   async names(): Promise<RequestedName[]> {
     const request = { method: 'GET', path: '/v3/names', signer: this.signer, responseBytesMax: 32 << 20 };
     try {
@@ -123,7 +124,11 @@ export class AuthorityOperatorClient {
     return { applicationId: decision.applicationId, name: decision.name, state };
   }
 
-  /** Registers an admission. A long list of invitations waits for the authority's rate limit. @throws AppError `ADMISSION*` */
+  /**
+   * Registers an admission, which approves an invited member in advance.
+   * Retries at the authority's rate limit, which a long list of invitations can reach.
+   * @throws AppError `ADMISSION*`
+   */
   async admit(admission: NewAdmission) {
     const request = { method: 'POST', path: '/v3/admissions', signer: this.signer, value: { version: 3, ...admission } };
     const send = () => this.connection.requestJson(request, admissionReceiptSchema).catch(explainMissingRoute);
@@ -169,7 +174,10 @@ export class AuthorityOperatorClient {
     return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;
   }
 
-  /** Lets the authority propose a member's starting coins. Returns the amount that applies, which is fixed once the member has enrolled. */
+  /**
+   * Asks the authority to propose the payment of a new member's starting coins.
+   * Returns the amount that applies, which is fixed once the member has enrolled.
+   */
   async grantStartingCoins(applicationId: Hex, wei: bigint): Promise<bigint> {
     const request = {
       method: 'POST',
@@ -180,7 +188,7 @@ export class AuthorityOperatorClient {
     return BigInt((await this.connection.requestJson(request, startingCoinsSchema)).wei);
   }
 
-  /** Lets the authority tell a member about starting coins that the operator's own program pays. */
+  /** Reports starting coins that the operator's own program pays, so the authority can inform the member. */
   async announceStartingCoins(applicationId: Hex, wei: bigint): Promise<void> {
     const value = { version: 3, applicationId, wei: String(wei) };
     try {

@@ -1,4 +1,8 @@
-/** The client for an authority's ceremony routes (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
+/**
+ * The HTTP client for a ceremony, in which members make the network's proving keys together.
+ * An authority (one company's key service) hosts the ceremony, and each contributor downloads the latest files and uploads new ones
+ * (docs/spec/formats-authorities.md, "The ceremony over HTTP").
+ */
 import { createReadStream } from 'node:fs';
 import type { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * Collects signatures for each enrolment from t authorities, where t is a majority.
- * Joins the signatures into the format that the contract `EntityRegistry` accepts.
+ * Gets a member's pseudonyms (its accounts on the chain) enrolled. An enrolment is a signed statement that a pseudonym belongs to a known
+ * member. It needs the signatures of t authorities, the key services of the network's companies, where t is a majority. This file collects
+ * the signatures, and joins them into the format that the contract `EntityRegistry` accepts.
  */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,4 +1,7 @@
-/** Sends the same request to all authorities in parallel. */
+/**
+ * Sends the same request in parallel to the "panel", which is the list of all authorities of a network.
+ * An authority is one company's service for admitting members and issuing keys. Callers usually need the responses of a majority.
+ */
 
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';

@@ -1,4 +1,8 @@
-/** A client of the PKG (docs/spec/formats-http.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
+/**
+ * The HTTP client for one authority's PKG (private key generator), the service that admits members and issues their decryption keys
+ * (docs/spec/formats-http.md, "PKG over HTTP"). The PKG also signs enrolments, which state that a pseudonym (a chain account) belongs to a
+ * known member. The client verifies the enrolments and keys that it receives.
+ */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -103,7 +107,7 @@ export class PkgClient {
     this.#connection.giveUpIfSilent(signal);
   }
 
-  /** Returns the rules that the authority's judge knows. */
+  /** Returns the rules that the authority's judge supports. The judge checks a sale if its buyer does not confirm it. */
   rules(signal?: AbortSignal): Promise<readonly string[]> {
     return rulesOf(this.#connection, signal);
   }
@@ -124,7 +128,10 @@ export class PkgClient {
     });
   }
 
-  /** Applies with an admission. A refusal stores no application. An older authority knows no admission. */
+  /**
+   * Applies for membership with an admission, the operator's approval in advance. If it is refused, no application is stored.
+   * Returns `unknown` if the authority is too old for admissions.
+   */
   async applyWithAdmission(
     signer: RequestSigner,
     applicant: Applicant,
@@ -256,13 +263,16 @@ export class PkgClient {
     });
   }
 
-  /** Asks for a confirmed name. A signature must be this authority's, of `digest`. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
+  /**
+   * Asks the authority to confirm the member's name. If it returns a signature, checks that this authority has signed `digest`.
+   * @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*`
+   */
   async name(applicant: RequestSigner, wanted: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
     const request = { method: 'POST', path: '/v3/names', value: { version: 3, ...wanted }, signer: applicant, signal };
     const status = await this.#connection.requestJson(request, nameStatusSchema).catch((error: unknown) => {
       throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
     });
-    // An unwanted signature would let one authority fix the name in the member's home.
+    // Drop a signature that we did not ask for. Otherwise a single authority could make the member's home treat the name as final.
     if (wanted.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
     throw new AppError('PKG_NAME_INVALID', {

@@ -1,6 +1,8 @@
 /**
- * A client of one proxy (docs/spec/formats-http.md, "Proxy over HTTP").
- * The client verifies the proxy's signatures with the proxy's public key from the network file.
+ * The HTTP client for one proxy, which users know as a storage node (docs/spec/formats-http.md, "Proxy over HTTP"). A proxy stores
+ * encrypted datasets and their "headers", which hold the datasets' keys. For a sale, the owner gives it a share of a re-encryption key,
+ * whose public part is the "grant". The buyer then fetches a "fragment" of the re-encrypted header. The client verifies the proxy's
+ * signatures with the public key from the network file.
  */
 
 import { AppError } from '../../../base/app-error.ts';
@@ -71,11 +73,11 @@ interface FileRequest {
   readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
 }
 
-/** Few commands read listings or mailboxes, and their formats would slow the start of all. */
+/** These modules are loaded on demand, because few commands need them, and they would slow the start of every command. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
 const letterFormat = () => import('../../../sharing/mailboxes/letter.ts');
 
-/** A released proxy lacks the routes of listings, limits, copies and names. */
+/** Turns "not found" into null. Proxies of older releases lack the routes for listings, limits, copies and names. */
 function nullIfAbsent(error: unknown): null {
   if (error instanceof AppError && (error.code === 'NOT_FOUND' || error.code === 'PROXY_LISTING_UNKNOWN')) return null;
   throw error;
@@ -129,7 +131,7 @@ export class ProxyClient {
   }): Promise<void> {
     const signer = this.#signer();
     const { path, sha256, bytes, signal, onProgress } = file;
-    // Few commands upload, and the library would slow the start of all.
+    // The upload library is loaded on demand, because it would slow the start of every command.
     const { uploadFile } = await import('../connection/resumable-upload.ts');
     try {
       await uploadFile(this.#connection, {
@@ -288,7 +290,7 @@ export class ProxyClient {
   }
 
   /**
-   * Has the proxy delete a dataset. Returns null if it has, and otherwise the time until which it must keep the data.
+   * Asks the proxy to delete a dataset. Returns null if the dataset is deleted, and otherwise the time until which the proxy must keep it.
    * @throws AppError `NOT_FOUND` if the proxy's program cannot delete datasets
    */
   async deleteDataset(datasetId: Hex, order: DeletionOrder, signal?: AbortSignal): Promise<number | null> {
@@ -328,12 +330,15 @@ export class ProxyClient {
     return this.#connection.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
   }
 
-  /** Needs no signer. Returns null for a node of an earlier release, which makes no copies. */
+  /**
+   * Returns the state of the node's copying from the other storage nodes. Needs no signer.
+   * Returns null for a node of an earlier release, which makes no copies.
+   */
   async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
     return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch(nullIfAbsent);
   }
 
-  /** Returns the page after the cursor, or the first page. The signer must be a proxy of the newest market. */
+  /** Lists what the proxy stores, one page at a time, beginning after the cursor. The signer must be a proxy of the newest market. */
   async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
     const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
     return this.#connection.requestJson({ method: 'GET', path, signer: this.#signer(), signal }, inventoryPageSchema);
@@ -404,7 +409,7 @@ export class ProxyClient {
     return this.#lettersAt(`/v2/mailboxes/${opener}/${writeKey}/${proof}`);
   }
 
-  /** The signer must be a proxy of the newest market. */
+  /** Fetches a mailbox's letters, so another proxy can copy them. The signer must be a proxy of the newest market. */
   mailboxCopy(mailboxId: Hex, signal?: AbortSignal): Promise<Letter[]> {
     return this.#lettersAt(`/v2/mailbox-copies/${mailboxId}`, signal);
   }

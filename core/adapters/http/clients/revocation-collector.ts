@@ -1,4 +1,8 @@
-/** Collects the revocation of one pseudonym from a majority of the authorities, in the format that `EntityRegistry` accepts. */
+/**
+ * Lets a member revoke one of its own pseudonyms (its accounts on the chain).
+ * A majority of the authorities, the key services of the network's companies, must sign the revocation.
+ * This file collects their signatures, and joins them into the format that the contract `EntityRegistry` accepts.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { noMajority } from '../../../sharing/authorities/panel.ts';

@@ -1,4 +1,7 @@
-/** Asks a proxy or an authority which rules it knows. */
+/**
+ * Asks a storage node or an authority which "rules" it supports. A rule is the name of a protocol feature that older releases lack.
+ * A service that is too old for this route supports none.
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import { rulesSchema } from '../../../sharing/trade/rules.ts';
 import type { ServiceConnection } from '../connection/service-connection.ts';

@@ -1,4 +1,7 @@
-/** Posts to a webhook. Invariant: an error names only the host, and never the rest of the URL or the response's body. */
+/**
+ * Posts a JSON message to a webhook, such as that of a chat service.
+ * Invariant: an error names only the host, and never the rest of the URL or the response's body, which may contain secrets.
+ */
 import { AppError, type ErrorData, isAppError } from '../../../base/app-error.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -8,7 +11,7 @@ import { connectionFault } from '../connection/connection-reason.ts';
 import { send } from '../connection/outgoing.ts';
 
 const TIMEOUT_MS = 15_000;
-/** These say that the service is busy or away, and nothing about the message. */
+/** These statuses mean that the service is busy or unavailable. They say nothing about our message. */
 const BUSY_STATUSES = [408, 429, 502, 503, 504];
 
 /** @throws AppError `WEBHOOK_URL_INVALID`, `WEBHOOK_FAILED` */
@@ -34,7 +37,10 @@ export async function postToWebhook(url: string, value: object, stopped?: AbortS
   throw failed(say`The webhook at ${host} answered with the status ${status}.`, remedyFor(status), { status });
 }
 
-/** Whether the message itself may be the cause. No status proves it: Mattermost answers 400 for a deleted webhook too. */
+/**
+ * Whether the service may have refused the message because of its content.
+ * No status proves this: Mattermost, for example, also answers 400 for a deleted webhook.
+ */
 export function isRefusal(error: unknown): boolean {
   const status = isAppError(error, 'WEBHOOK_FAILED') ? error.data.status : undefined;
   return typeof status === 'number' && status >= 400 && !BUSY_STATUSES.includes(status);

@@ -1,6 +1,8 @@
 /**
- * Sends one request to a host, and finds out what stands between this computer and the host.
- * Invariant: the request is an unsigned GET without a body. An answer over an unchecked connection serves only the diagnosis.
+ * Diagnoses why this computer cannot use one of the network's hosts, for example because of a firewall, a web proxy, TLS inspection or a
+ * wrong clock.
+ * Invariant: the probe is an unsigned GET without a body.
+ * A response that arrives without a certificate check is used only for the diagnosis.
  */
 import { lookup } from 'node:dns/promises';
 import { TLSSocket } from 'node:tls';
@@ -17,7 +19,10 @@ import { type Destination, newAgent, send } from './outgoing.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
 export interface ProbedHost extends Destination {
-  /** An authority or a storage node answers with JSON, and refuses signatures from a wrong clock. A chain node may answer anything. */
+  /**
+   * True for an authority or a storage node, which must respond with JSON, and refuses signatures from a wrong clock.
+   * False for a chain node, where any response is fine.
+   */
   readonly isService: boolean;
 }
 
@@ -39,7 +44,7 @@ interface Answer {
 const tellOperator = say`Tell the operator of the network, and try again later.`;
 const outdatedCertificate = /^CERT_(?:NOT_YET_VALID|HAS_EXPIRED)$/;
 
-/** Returns null if nothing stands in the way. */
+/** Returns the problem with the connection, or null if there is none. */
 export async function probeConnection(host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault | null> {
   const answer = await ask(host, options);
   if (answer instanceof Error) return faultOfError(answer, host, options);
@@ -47,7 +52,7 @@ export async function probeConnection(host: ProbedHost, options: ProbeOptions): 
   return answer.isJson ? clockFault(answer, options.clock) : faultOfOtherAnswer(answer, host);
 }
 
-/** Opens a new connection, because a firewall may let an established one live on. */
+/** Sends the probe over a new connection, because a firewall may block new connections while existing ones still work. */
 async function ask(destination: Destination, { signal, timeoutMs }: ProbeOptions): Promise<Answer | Error> {
   const agent = newAgent(destination);
   try {
@@ -91,7 +96,7 @@ async function faultOfError(error: NodeJS.ErrnoException, host: ProbedHost, opti
 async function faultOfSilence({ code }: NodeJS.ErrnoException, url: URL, { timeoutMs }: ProbeOptions): Promise<ConnectionFault> {
   const name = bareHost(url.hostname);
   const blocked = (reason: Sentence): ConnectionFault => ({ cause: 'blocked-port', reason, remedy: firewallRemedy });
-  // Only a network for one computer has addresses without TLS.
+  // This address is local, because only a network that runs on a single computer has addresses without TLS.
   if (code === 'ECONNREFUSED' && (url.protocol === 'http:' || ['127.0.0.1', 'localhost', '::1'].includes(name)))
     return {
       cause: 'server',
@@ -100,7 +105,8 @@ async function faultOfSilence({ code }: NodeJS.ErrnoException, url: URL, { timeo
     };
   if (code === 'ECONNREFUSED') return blocked(say`the connection is refused, either by a firewall or because the server is off`);
   if (code === 'ECONNRESET' || code === 'EPIPE') return blocked(say`the connection is cut, probably by a firewall`);
-  // A silent name server looks like a silent host. A web proxy looks up the name itself.
+  // Check DNS separately, because an unresponsive name server looks like an unresponsive host.
+  // Skip this behind a web proxy, which looks up the name itself.
   const isDirect = (await webProxyFor(name, Number(url.port || 443))) === null;
   if (isDirect && !(await isKnownName(name, responseTimeout(timeoutMs / 5)))) return nameLookupFault;
   return blocked(say`no answer arrives, so a firewall blocks the port or the server is off`);
@@ -114,7 +120,7 @@ function isKnownName(name: string, signal: AbortSignal): Promise<boolean> {
   return Promise.race([found, aborted(signal, found).then(() => false)]);
 }
 
-/** The certificate is trusted, but the answer is no service's. */
+/** Explains a response that has a trusted certificate, but does not come from one of our services. */
 function faultOfOtherAnswer(answer: Answer, { url, authority }: ProbedHost): ConnectionFault {
   const { status, issuer } = answer;
   // An inspecting proxy that this computer trusts refuses the network's own certificate, and sends its error page.

@@ -7,10 +7,13 @@ import { skippedProxyScript } from './web-proxy-settings.ts';
 const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
 const unknownName = /^(?:ENOTFOUND|EAI_AGAIN|EAI_FAIL)$/;
 const noRoute = /^E(?:NET|HOST)UNREACH$/;
-/** All certificate authorities of networks have the same name, so another one can show as a wrong signature. */
+/**
+ * The error codes for an unknown issuer.
+ * The certificate authorities of all networks have the same name, so another network's certificate can also fail as a wrong signature.
+ */
 const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)|CERT_SIGNATURE_FAILURE/;
 
-/** Follows a sentence that names the hosts and ports that give no answer at all. */
+/** The advice for hosts that do not respond at all. It must follow a sentence that names their addresses. */
 export const firewallRemedy = say`Check this computer's connection, and ask your IT department to allow outgoing TCP connections to these addresses. If other members get no answer either, tell the operator.`;
 
 export function isUnknownIssuer(error: unknown): boolean {

@@ -1,6 +1,6 @@
 /**
- * Leads HTTPS connections to a port of 127.0.0.1, where they need no TLS.
- * A node's own processes use this, because many servers cannot reach their own public name.
+ * Redirects outgoing HTTPS connections for chosen origins to a port on 127.0.0.1, without TLS.
+ * The services on one server use this to talk to each other, because many servers cannot reach their own public name.
  */
 import { urlHost } from '../../../base/hosts.ts';
 

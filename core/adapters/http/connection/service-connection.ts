@@ -63,7 +63,10 @@ const slowMs = 5_000;
 /** A request body above this size takes longer to send. The timeout `timeoutMsMax` therefore does not apply to such a request. */
 const quickBodyBytesMax = 1 << 16;
 const responseBytesMaxDefault = 1 << 20;
-/** A service that does not answer a trivial request within this time is silent. For a while, it then gets less time. */
+/**
+ * The times for `giveUpIfSilent`. A service is "silent" if it does not answer a trivial request within `first`.
+ * For the following `remembered` milliseconds, it only gets `again`. `step` is the timer's interval.
+ */
 const silenceMs = { first: 1_250, again: 250, step: 125, remembered: 60_000 };
 /** When each silent service was found to be silent, by its URL. */
 const silentSince = new Map<string, number>();
@@ -72,7 +75,7 @@ const empty = new Uint8Array();
 export class ServiceConnection {
   readonly #options: ServiceConnectionOptions;
   readonly #base: string;
-  /** Times out each request whose response has not begun. */
+  /** For each request whose response has not begun, a function that makes it time out. */
   readonly #running = new Set<() => void>();
 
   /** @throws AppError `SERVICE_URL_REFUSED` */
@@ -127,8 +130,8 @@ export class ServiceConnection {
   }
 
   /**
-   * Fails the running requests if the service is silent. Call this once other services have answered, and this one is not needed.
-   * A service that is only slow keeps its time, because it answers a second, trivial request. `signal` cancels the check.
+   * Sends a trivial request, and fails the running requests if the service does not answer even that. A service that is merely slow
+   * therefore keeps its full timeout. Call this once enough other services have answered. `signal` cancels the check.
    */
   giveUpIfSilent(signal: AbortSignal): void {
     if (signal.aborted) return;
@@ -138,7 +141,7 @@ export class ServiceConnection {
       signal.removeEventListener('abort', end);
       ended.abort();
     };
-    // Counting steps keeps a stall of our own process from looking like the service's silence.
+    // Count timer ticks instead of reading the clock, so a stall of our own process does not count against the service.
     let waitedMs = 0;
     const isKnown = performance.now() < (silentSince.get(this.#base) ?? Number.NEGATIVE_INFINITY) + silenceMs.remembered;
     const timer = setInterval(() => {

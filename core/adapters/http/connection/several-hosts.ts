@@ -1,4 +1,4 @@
-/** Asks several hosts the same question, so that a silent one costs little time. */
+/** Sends the same request to several hosts, so that an unresponsive host causes little delay. */
 import { setMaxListeners } from 'node:events';
 import { setResponseTimeout } from '../../system/timeout.ts';
 
@@ -52,7 +52,7 @@ export async function askAll<Host, Value>(hosts: readonly Host[], ask: Ask<Host,
   let grace: NodeJS.Timeout | undefined;
   const asked = hosts.map(async (host) => {
     const value = await ask(host, late.signal);
-    // If even the first host was slow, our own line or machine is slow.
+    // Extend the grace period by the first host's response time. If even that host was slow, our own connection or machine is the cause.
     grace ??= setResponseTimeout(() => late.abort(new TooLateError()), GRACE_MS + performance.now() - begunMs);
     return value;
   });

@@ -14,7 +14,7 @@ export function notifySlowService(notice: Sentence): void {
   if (unattended.getStore() === undefined) listener(notice);
 }
 
-/** Runs repeated requests for which nobody waits. Their notices would fill the log. */
+/** Runs background work without these notices. Nobody waits for its repeated requests, and the notices would fill the log. */
 export function runUnattended<Result>(work: () => Result): Result {
   return unattended.run(true, work);
 }

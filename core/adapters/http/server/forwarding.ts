@@ -1,4 +1,7 @@
-/** How a service behind a node's front (front.ts) learns who sent a request, and to which URL. */
+/**
+ * A node runs several services behind one public port. Its "front" (front.ts) is the reverse proxy that forwards requests to them.
+ * With these helpers, a service finds out which client sent a forwarded request, and to which public URL.
+ */
 import type { IncomingMessage } from 'node:http';
 import { isSameAddress } from './listening.ts';
 
@@ -14,7 +17,10 @@ export function forwardingHeaders(clientAddress: string) {
   return { via: VIA, 'x-forwarded-for': clientAddress };
 }
 
-/** Anybody can claim this, so it may only take rights away. */
+/**
+ * Whether a request claims to come through the front.
+ * Anybody can set this header, so use the result only to restrict a client, and never to grant rights.
+ */
 export function isForwarded({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
   return headers.via === VIA;
 }

@@ -1,6 +1,7 @@
 /**
- * A node's front: serves the members' port, and forwards each request to the role that its path names.
- * It holds no key but that of TLS. The roles check hosts, signatures and rates as they do on a port of their own.
+ * The "front" is a reverse proxy that puts all services of one company's node on a single public port.
+ * It forwards each request, by its path, to one of these "roles": the authority, a storage node or the chain.
+ * The front holds no key except that of TLS. The roles still check hosts, signatures and rate limits themselves.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -22,9 +23,12 @@ export interface FrontOptions {
   readonly port: number;
   /** A socket that already listens on that port. The front closes it when it stops. */
   readonly fd?: number | undefined;
-  /** The first is the current one. The others serve members that still know a former name. Without any, the front speaks plain HTTP. */
+  /**
+   * The TLS certificates. The first is for the current host name, and the others serve members that still use a former name.
+   * Without any, the front speaks plain HTTP.
+   */
   readonly certificates: readonly { readonly host: string; readonly tls: ServiceCertificate }[];
-  /** The IP address of a reverse proxy. Only it may name a client, in `X-Forwarded-For`. */
+  /** The IP address of another reverse proxy before the front. Only its `X-Forwarded-For` header is trusted. */
   readonly reverseProxy?: string | undefined;
   readonly card: () => Promise<unknown>;
   /** The roles' URLs on 127.0.0.1. */
@@ -36,15 +40,15 @@ export interface FrontOptions {
 
 const CONNECTIONS_MAX = 2048;
 const CLIENT_CONNECTIONS_MAX = 256;
-/** One client's open requests at one role. They equal the connections that the role allows on a port of its own. */
+/** The maximum number of open requests that one client may have at one role. It equals the role's connection limit on a port of its own. */
 const requestsMax = { service: 64, chain: 128 };
 /**
- * Node.js silently drops the headers after the first 1,000. Without `Via`, a role would take the client for a local one.
- * Without `Content-Length`, it would read the body as a further request.
+ * Requests with more headers are refused, because Node.js silently drops all headers after the first 1,000. If `Via` were dropped, a role
+ * would take the client for a local one. If `Content-Length` were dropped, it would read the body as another request.
  */
 const HEADERS_MAX = 100;
 const IDLE_MS = 60_000;
-/** Listing the machine's addresses is too slow for each request. */
+/** How long the machine's own addresses are cached. Listing them for each request would be too slow. */
 const OWN_ADDRESSES_MS = 10_000;
 const HANDSHAKE_MS = 10_000;
 const timeouts = { headersTimeout: 10_000, requestTimeout: 120_000, keepAliveTimeout: 5_000, connectionsCheckingInterval: 1000 };
@@ -113,7 +117,7 @@ function serverFor({ host, certificates, log }: FrontOptions): Server {
   return server;
 }
 
-/** Includes the sockets with an unfinished handshake, which `closeAllConnections` would miss. */
+/** Tracks all open sockets, including those with an unfinished TLS handshake, which `closeAllConnections` would miss. */
 function openSockets(server: Server): ReadonlySet<Socket> {
   const sockets = new Set<Socket>();
   server.on('connection', (socket) => {
@@ -124,7 +128,8 @@ function openSockets(server: Server): ReadonlySet<Socket> {
 }
 
 function clientAddress({ socket, headers }: IncomingMessage, reverseProxy: string | undefined): string {
-  // A reverse proxy appends to the header, so only the last address is its own word.
+  // A reverse proxy appends the client's address to the header.
+  // Only that last entry can be trusted, because the client can forge the others.
   const named = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
   const isNamed = isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0;
   return canonicalAddress(isNamed ? named : (socket.remoteAddress ?? 'unknown'));
@@ -135,7 +140,7 @@ function outsideTest(reverseProxy: string | undefined): (client: string, dialled
   let own = { addresses: [] as string[], atMs: Number.NEGATIVE_INFINITY };
   return (client, dialled) => {
     if (isIP(client) === 0 || client.startsWith('127.') || client === '::1' || isSameAddress(client, reverseProxy)) return false;
-    // Some routers send a machine's call to its own public address back, with that address as the sender.
+    // When a machine connects to its own public address, some routers loop the connection back with that address as the sender.
     if (client === bareHost(dialled.hostname)) return false;
     if (performance.now() - own.atMs > OWN_ADDRESSES_MS) own = { addresses: ownAddresses(), atMs: performance.now() };
     return !own.addresses.includes(client);
@@ -146,6 +151,7 @@ function ownAddresses(): string[] {
   return Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => canonicalAddress(address)));
 }
 
+/** Responds with the node's card, its public description in JSON. */
 async function sendCard(response: ServerResponse, { card, log }: FrontOptions): Promise<void> {
   try {
     const body = JSON.stringify(await card());

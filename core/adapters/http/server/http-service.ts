@@ -26,7 +26,7 @@ export interface ListenAddress {
   readonly tls?: ServiceCertificate;
   /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
   readonly publicHosts?: readonly string[];
-  /** Set if a node's front forwards requests to this address. */
+  /** Set if the service runs behind its node's reverse proxy (front.ts). */
   readonly front?: FrontUrls | undefined;
 }
 

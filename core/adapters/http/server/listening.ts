@@ -1,4 +1,6 @@
-/** What every HTTP server needs at its port: limits on connections, and the errors of listening. */
+/**
+ * Helpers that all our HTTP servers share: limits on each client's connections, and the errors for a server that cannot start listening.
+ */
 import type { Server } from 'node:http';
 import { Server as SecureServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -31,7 +33,10 @@ export function boundConnections(server: Server, max: number, gateway?: string):
   });
 }
 
-/** Ignores the spelling. Equal link-local addresses in different zones belong to different machines. */
+/**
+ * Whether two IP addresses are equal, however they are written.
+ * The zone after `%` must match too, because equal link-local addresses in different zones belong to different machines.
+ */
 export function isSameAddress(remote: string | undefined, known: string | undefined): boolean {
   if (remote === undefined || known === undefined) return false;
   return canonicalAddress(remote) === canonicalAddress(known) && remote.split('%')[1] === known.split('%')[1];

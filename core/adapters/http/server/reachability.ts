@@ -1,4 +1,7 @@
-/** Checks that connections reach a server: this machine before its name is published, or another company's node. */
+/**
+ * Checks that a server can be reached.
+ * The server is either another company's node, or this machine, before its host name is published to members.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,7 +18,7 @@ import { type Destination, newAgent, send } from '../connection/outgoing.ts';
 
 const timeoutMs = 10_000;
 
-/** Rejects unless a GET succeeds. It opens a new connection, because a firewall may let an established one live on. */
+/** Rejects unless a GET succeeds. It uses a new connection, because a firewall may block new connections while existing ones still work. */
 export async function dial(destination: Destination, signal: AbortSignal): Promise<void> {
   const agent = newAgent(destination);
   try {

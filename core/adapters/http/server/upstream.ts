@@ -1,4 +1,7 @@
-/** One role behind a node's front. Bodies are streamed in both directions, so the front keeps none in memory. */
+/**
+ * Forwards requests from a node's reverse proxy, the "front" (front.ts), to one local service behind it. Such a service is called a role:
+ * the authority, a storage node or the chain. Bodies are streamed in both directions, so the front keeps none in memory.
+ */
 import {
   Agent,
   type ClientRequest,
@@ -26,11 +29,12 @@ export class Upstream {
   readonly #log: ServiceLog;
   #isDown = false;
 
-  /** @param requestsMax The open requests of one client. */
+  /** @param requestsMax The maximum number of open requests for each client. */
   constructor(path: string, url: string, requestsMax: number, log: ServiceLog) {
     this.#path = path;
     this.#url = new URL(url);
-    // A role that also has a public port speaks TLS. Its certificate is not for 127.0.0.1, where plain HTTP would do.
+    // A role that also has a public port speaks TLS.
+    // We skip the certificate check, because the certificate is not issued for 127.0.0.1, where even plain HTTP would be safe.
     this.#agent =
       this.#url.protocol === 'https:' ? new SecureAgent({ ...pooling, rejectUnauthorized: false, servername: '' }) : new Agent(pooling);
     this.#slots = new ClientSlots(requestsMax);
@@ -62,7 +66,7 @@ export class Upstream {
       // A role may refuse a request before its body has arrived. The client must finish sending to read the reason.
       request.unpipe(outgoing).resume();
     };
-    // A pipelined response gets no event when its connection closes.
+    // Watch the socket too, because a pipelined response gets no event when its connection closes.
     socket.setMaxListeners(0).once('close', end);
     response.once('close', end);
     outgoing.once('response', (reply) => this.#respond(reply, response));
@@ -86,7 +90,7 @@ export class Upstream {
   }
 
   #fail(outgoing: ClientRequest, response: ServerResponse, error: Error): void {
-    // The role has closed a pooled connection. Clients repeat a request when the same happens to theirs.
+    // The role has closed a pooled connection. Close the client's connection too, which makes the client retry.
     if (outgoing.reusedSocket) {
       response.destroy();
       return;

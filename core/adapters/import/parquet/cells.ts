@@ -1,4 +1,4 @@
-/** Reads the cells of one column in one row group. */
+/** Reads one column of a Parquet row group as text cells, for an import. Nested values, such as lists, become JSON. */
 import type { ColumnMetaData, DecodedArray, RowGroup } from 'hyparquet';
 import { assembleLists, assembleNested } from 'hyparquet/src/assemble.js';
 import { DEFAULT_PARSERS } from 'hyparquet/src/convert.js';
@@ -58,7 +58,7 @@ function listsOf(pages: Iterable<Page>, { schemaPath, type }: Leaf): unknown[] {
   return rows;
 }
 
-/** A number stays text if a JavaScript number would change it. */
+/** Converts a cell's text to a JSON value. A number stays text if converting it to a JavaScript number would change it. */
 function jsonValue(text: string, { kind }: ValueType): unknown {
   if (kind === 'boolean') return text === 'true';
   return kind !== 'text' && JSON.stringify(Number(text)) === text ? Number(text) : text;

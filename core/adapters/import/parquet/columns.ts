@@ -1,4 +1,7 @@
-/** Lists the columns of a Parquet file, and the cause for each column that cannot be read. */
+/**
+ * Lists the columns of a Parquet file that is being imported.
+ * For each column that cannot be read, it gives a message that tells the user why.
+ */
 import { type ColumnChunk, type FileMetaData, parquetSchema, type SchemaTree } from 'hyparquet';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { canDecompress, type Leaf } from './pages.ts';

@@ -1,4 +1,7 @@
-/** Decodes the pages of a column chunk one at a time. We call hyparquet's decoders directly, because its reader skips checksums. */
+/**
+ * Decodes the pages of a Parquet column chunk (one column in one row group), one page at a time.
+ * We call the decoders of the hyparquet library directly, because its own reader skips the checksums.
+ */
 import { brotliDecompressSync, crc32, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import type { ColumnMetaData, Compressors, PageHeader, SchemaTree } from 'hyparquet';
 import { parquetHeader } from 'hyparquet/src/column.js';
@@ -36,8 +39,8 @@ export interface Page {
 const DICTIONARY_HEADER_BYTES = 100;
 
 /**
- * Adapts a decompressor. An empty page is skipped, because the decompressors disagree about its form.
- * Node's results may share memory with other buffers. With a copy, the decoders fail at the end of a page instead of reading on.
+ * Wraps a decompressor for hyparquet. An empty page is skipped, because the decompressors disagree about its form.
+ * The result is copied, because Node's buffers may share memory, and a decoder could then read past the page's end without failing.
  */
 function adapted(decompress: (input: Uint8Array, length: number) => Uint8Array) {
   return (input: Uint8Array, length: number) => new Uint8Array(length === 0 ? [] : decompress(input, length));
@@ -65,7 +68,7 @@ export function chunkBytes(file: InputBytes, chunk: ColumnMetaData): Promise<Uin
 export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath, type }: Leaf): Generator<Page, undefined> {
   const { element: field, path } = schemaPath.at(-1) as SchemaTree;
   if (field.type !== chunk.type) throw new Error(`the column "${path.join('.')}" has two different types`);
-  // hyparquet loses the day of an INT96 whose time of day is negative.
+  // Read INT96 timestamps as raw bytes, because hyparquet loses the day if the time of day is negative.
   const stored = chunk.type === 'INT96' ? ({ type: 'FIXED_LEN_BYTE_ARRAY', type_length: 12 } as const) : { type: chunk.type };
   const element = { ...field, ...stored };
   const decoder = {

@@ -131,7 +131,10 @@ function shortest(value: number, round: (value: number) => number, digits: numbe
   return round(near) === value || Number.isNaN(value) ? String(near) : shortest(value, round, digits + 1);
 }
 
-/** A 16-bit float has so few digits that 20.12 and 20.125 are the same number. A short exact value is therefore kept. */
+/**
+ * Formats a 16-bit float.
+ * It is so imprecise that 20.12 and 20.125 are stored as the same number, so we prefer the exact value if it is short.
+ */
 function halfText(value: number): string {
   return Number(value.toPrecision(5)) === value ? String(value) : shortest(value, f16round, 3);
 }

@@ -1,4 +1,7 @@
-/** Reads what the writer of a Parquet file says about its columns. Parquet's own types have no durations, zones or units. */
+/**
+ * Reads the extra metadata that programs such as pandas, Arrow or Spark write into a Parquet file.
+ * An import needs these hints, because Parquet's own types have no durations, time zones or units.
+ */
 
 import { type Field, Type, tableFromIPC } from '@uwdata/flechette';
 import type { FileMetaData } from 'hyparquet';

@@ -1,4 +1,7 @@
-/** Converts a cell to text. A number is read as its format shows it, but with all its digits. */
+/**
+ * Converts a cell of an Excel workbook to text, for an import. A number is read as its cell format shows it, for example as a percentage or
+ * a date, but without the format's rounding. Anything that may surprise the user is reported in `SheetNotes`.
+ */
 import { format as formatNumber } from 'numfmt';
 import { say } from '../../../base/sentence.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
@@ -14,7 +17,10 @@ import type { SheetNotes } from './sheet-notes.ts';
 
 /** Excel's precision, in significant digits. Further digits of a fraction are noise from binary arithmetic. */
 const DIGITS = 15;
-/** A time that is further than this from a whole millisecond is not just noise from adding up fractions of days. */
+/**
+ * Excel stores times as fractions of days, which causes tiny rounding errors.
+ * If a time is further than this from a whole millisecond, it really is more precise, and we tell the user that we round it.
+ */
 const NOISE_MS = 0.05;
 
 export interface CellSettings extends Pick<ImportOptions, 'cellValues'> {

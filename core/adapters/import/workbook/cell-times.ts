@@ -16,7 +16,7 @@ export function timeText(days: number, { kind, zone }: TimeFormat, countsFrom190
   const day = Math.floor(ms / DAY_MS);
   if (kind === 'clock' ? Math.abs(day) < CLOCK_DAYS_MAX : day === 0 && kind === 'date and clock') return clockText(ms) + zone;
   const hasLeapError = !countsFrom1904 && day >= 0 && day <= FALSE_LEAP_DAY;
-  // These are no dates, and Excel shows them in this way. Day 0 is what a formula makes of an empty cell.
+  // Day 0 and the false leap day are not real dates, so we write them as Excel shows them. A formula gives day 0 for an empty cell.
   if (hasLeapError && day === 0) return ms === 0 ? '1900-01-00' : clockText(ms);
   if (hasLeapError && day === FALSE_LEAP_DAY) return '1900-02-29';
   const time = new Date(ms + ((hasLeapError ? 1 : 0) - (countsFrom1904 ? DAYS_FROM_1904 : DAYS_FROM_1900)) * DAY_MS);

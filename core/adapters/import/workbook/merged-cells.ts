@@ -1,4 +1,7 @@
-/** Gives each row the text or the date of a cell that is merged over several rows. The file stores it only in the first row. */
+/**
+ * Handles cells of an Excel sheet that are merged over several rows. The file stores such a cell's value only in its first row.
+ * For an import, a merged text or date is repeated in each of its rows, but a number is not.
+ */
 import { say } from '../../../base/sentence.ts';
 import type { Range } from '../../../dataset/import/layout/range.ts';
 import type { CellReader } from './cell-reader.ts';
@@ -23,7 +26,8 @@ export function rowReader(
     if (merged.length === 0) return texts;
     open = open.filter(({ range }) => range.bottom >= line);
     if (texts.some((text) => text !== '')) for (const { range, text } of open) put(range.left, text);
-    // A row without numbers is a title or a header. A name that is repeated below it would look like a unit.
+    // Do not repeat cells from a row without numbers, which is a title or a header.
+    // A column name that is repeated in the next row would be mistaken for a unit.
     if (!cells.some((cell) => reader.isNumber(cell))) return texts;
     for (const range of beginning.get(line) ?? []) {
       const cell = cells.find(({ column, value }) => column === range.left && value !== '');

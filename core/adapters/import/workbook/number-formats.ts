@@ -111,7 +111,7 @@ function numberFormat(tokens: readonly Token[], code: string): NumberFormat {
   const isSplit = !isFraction && /[^\s'’]/.test(textOf(digits));
   const commas = tokens.reduce((count, { type, raw }) => count + (type === 'SCALE' ? raw.length : 0), 0);
   const multiplier = multipliers[commas - 1];
-  // Such a format only shortens the stored number.
+  // A format such as `1.5K` only abbreviates the number, so the stored value is the right one.
   if (multiplier !== undefined && (isSplit || multiplier.test(after)))
     return { ...general, ...unitOrLabel(before, after.replace(multiplier, '').trim()) };
   const words = unitOrLabel(before, after);

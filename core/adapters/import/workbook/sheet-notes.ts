@@ -1,4 +1,7 @@
-/** Collects what the owner must know about a sheet. The lists grow while the sheet is read, because a finding may be in any row. */
+/**
+ * Collects messages for the user while an Excel sheet is imported: `decisions` say how cells were interpreted, and `questions` need the
+ * user's choice. The lists grow while the sheet is read, because any row can add to them.
+ */
 import { type LocalizedText, type Sentence, say } from '../../../base/sentence.ts';
 import type { Question } from '../../../dataset/import/plan.ts';
 import type { Topic } from '../../../dataset/import/topics.ts';
@@ -8,7 +11,7 @@ export class SheetNotes {
   readonly questions: Question[] = [];
   readonly #topics = new Set<string>();
 
-  /** Reports only the first finding on each topic. */
+  /** Adds a message, unless one with the same topic was added before. */
   once(topic: string, decision: () => Sentence): void {
     if (this.#isNew(topic)) this.decisions.push(decision());
   }

@@ -1,4 +1,7 @@
-/** Streams the cells of a sheet, as they are stored. */
+/**
+ * Streams the raw cells of an Excel sheet from its XML, row by row. cell-reader.ts then applies the number formats and looks up shared
+ * strings.
+ */
 import { say } from '../../../base/sentence.ts';
 import { columnOf, type Range, rangeOf } from '../../../dataset/import/layout/range.ts';
 import type { SourceFile } from '../input-file.ts';
@@ -28,7 +31,7 @@ function lettersOf(column: number): string {
   return (column < 26 ? '' : lettersOf(Math.floor(column / 26) - 1)) + String.fromCharCode(65 + (column % 26));
 }
 
-/** Passes the sheet's first `most` rows to `sink`. A row lists only the cells that the file has. */
+/** Passes the sheet's first `rowsMax` rows to `sink`. A row lists only the cells that the file has. */
 export async function readSheet(
   archive: Archive,
   part: string,
@@ -80,7 +83,10 @@ export async function readSheet(
   });
 }
 
-/** Finds the cells that are merged over several rows. They are listed after the rows, and a search is much faster than parsing those. */
+/**
+ * Finds the cells that are merged over several rows.
+ * The XML lists them after all rows, so we search the text, which is much faster than parsing it.
+ */
 export async function mergedRanges(archive: Archive, part: string): Promise<readonly Range[]> {
   const ranges = new Map<string, Range>();
   let before = '';

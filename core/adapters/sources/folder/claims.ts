@@ -1,6 +1,8 @@
 /**
- * Gives each machine and tag in a folder its own series, whose name never changes (docs/spec/sources.md).
- * The first to bring a name claims it. The claim is the series' origin, so the journal remembers it, and so does a feed.
+ * Names the series of a source that reads data files from a folder. Each machine and tag must get its own series, whose name never changes
+ * (docs/spec/sources.md). A label is a column that may identify a machine or tag, and a key is a label that is known to do so.
+ * The first data that uses a name *claims* it: the claim records the column and the labels of that data.
+ * It is saved as the series' `origin`, so the source's stored readings and its feeds remember it.
  */
 
 import { isValueName } from '../../../dataset/import/columns/series.ts';
@@ -10,17 +12,21 @@ import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { Column } from './columns.ts';
 import type { FileLabels } from './labels.ts';
 
-/** The label that holds the subject of a file's name. No column has this name. */
+/** The name of a pseudo-label that holds the file's subject, which is its name without ending and dates. No column has this name. */
 const FILE = '';
 
 interface Claim {
   /** The file's column with the values. */
   readonly column: string;
-  /** The labels that tell this series from others. The rest may turn out to do so. */
+  /**
+   * The names of the labels that distinguish this series from others.
+   * The other labels are kept too, because they may later prove to be keys.
+   */
   readonly keys: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** A claim that an existing series holds. */
 interface Held extends Claim {
   readonly name: string;
   readonly origin: string;
@@ -46,7 +52,10 @@ export class Claims {
     }
   }
 
-  /** Whether Vouchsafe 0.2.0 or earlier began the series. Nobody knows whose readings it has. */
+  /**
+   * Whether Vouchsafe 0.2.0 or earlier created the series.
+   * Such a series has no claim, so it is unknown which machine its readings come from.
+   */
   isInherited(name: string): boolean {
     return this.#origins.get(name) === '';
   }
@@ -78,27 +87,34 @@ export class Claims {
     });
   }
 
-  /** With `isByFile`, the subject of the file's name is a key. */
+  /**
+   * Gives each column of a file the name of the series whose claim it matches, or a free name.
+   * With `isByFile`, the file's subject counts as a key too.
+   */
   named(plan: Plan, columns: readonly Column[], { keys, cells }: FileLabels, subject: string, isByFile: boolean): Column[] {
     const taken = new Set<string>();
     return columns.flatMap((each) => {
       const column = optionName(plan.layout, each.position);
       const claim = { column, keys: isByFile ? [FILE, ...keys] : keys, labels: { ...cells.get(each.sensor), [FILE]: subject } };
       const name = this.#heldBy(claim, taken)?.name ?? this.#freeName(claim, each.series.name, taken);
-      // The machine's name is no reading if it is part of the series' name.
+      // Skip the column that identifies the machine if its value has become part of the series' name.
       if (keys.includes(column) && name !== each.series.name) return [];
       taken.add(name);
       return { ...each, series: { ...each.series, name, origin: this.#origins.get(name) ?? JSON.stringify(claim) } };
     });
   }
 
-  /** Keeps the names of an import. Series that join inherited ones have no claim either. */
+  /**
+   * Keeps the names that an import gives the columns, for a file that continues inherited series.
+   * New series in such a file get no claim either.
+   */
   inherited(columns: readonly Column[]): Column[] {
     return columns.map((each) => ({ ...each, series: { ...each.series, origin: this.#origins.get(each.series.name) ?? '' } }));
   }
 
   #heldBy(claim: Claim, taken: ReadonlySet<string>): Held | undefined {
-    // Beside `TI101`, the name `Value` would say nothing, so only a feed keeps it going.
+    // If file names identify the sensors, such as `TI101`, a generic name like `Value` says nothing.
+    // It stays in use only if a feed sells that series.
     const isOutdated = ({ name }: Held) => claim.keys.includes(FILE) && isValueName(name) && !this.#register.isSold(name);
     return [...this.#keyLists.values()]
       .sort((left, right) => right.length - left.length)
@@ -121,7 +137,10 @@ function identityOf({ column, labels }: Claim, keys: readonly string[]): string 
   return JSON.stringify([column, keys.map((key) => [key, labels[key]])]);
 }
 
-/** Files of another layout may continue a series, as long as no label and no quantity says otherwise. */
+/**
+ * Whether a new claim conflicts with the one that holds a name.
+ * A file of another layout may continue a series, unless a key label or the measured quantity differs.
+ */
 function contradicts(claim: Claim, held: Held | undefined): boolean {
   if (held === undefined) return false;
   const isQuantity = ({ column, keys }: Claim) => keys.length > 0 && !isValueName(column);

@@ -1,4 +1,8 @@
-/** Turns the columns or sensors of an inspected file into readings. */
+/**
+ * Extracts the readings from a data file in a watched folder. The importer has already inspected the file, and its `Recipe` says how to
+ * parse it. Each `Column` here supplies one series: it is a whole column of the file, or one sensor's rows of it. The readings go into the
+ * journal, the source's store of readings.
+ */
 
 import { ColumnCells } from '../../../dataset/import/columns/cells.ts';
 import { isAmong } from '../../../dataset/import/columns/renaming.ts';
@@ -27,7 +31,11 @@ export interface Column {
   readonly valueIn: (cells: readonly string[]) => ReadingValue | null;
 }
 
-/** The series have the names of an import. @throws AppError `DATASET_NO_COLUMN` */
+/**
+ * Lists the file's series, under the names that a manual import would give them.
+ * `preset` holds saved import settings, and may select columns.
+ * @throws AppError `DATASET_NO_COLUMN`
+ */
 export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | undefined, register: SeriesRegister): Column[] {
   const isLong = series.size > 0 && plan.series !== null;
   const all: (readonly [string | null, ColumnRecipe])[] = isLong ? [...series] : columns.map((column) => [null, column]);
@@ -41,10 +49,11 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
       const cells = new ColumnCells(recipe, plan);
       const { title, decimals } = cells.describe();
       const name = (recipe.id === recipe.name ? title : `${title} (${recipe.id})`).replace(/\s+/g, ' ');
-      // A feed may sell a workbook's durations as text, and numbers would be set aside there.
+      // A workbook's durations stay text if their series is stored as text. A feed may sell that series, and it would reject numbers.
       const staysText = plan.isWorkbook && /^(s|min|h|d)$/i.test(recipe.unit ?? '') && register.get(name)?.kind === 'text';
       const isText = cells.kind === 'text' || staysText;
-      // The column's own unit depends on the size of its values, which changes as the file grows.
+      // Use the unit as the file records it.
+      // The unit that the importer chooses depends on the size of the values, so it can change as the file grows.
       const code = !isText && recipe.unit ? readUnit(withoutFraction(recipe.unit).unit, recipe.name).recorded : '';
       const unit = code === '' ? null : sureSpelling(code, title);
       const { position, isUnitInferred = false } = recipe;
@@ -57,13 +66,16 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
     });
 }
 
-/** A series that was begun without a unit that its files only imply goes on without it. Its readings would otherwise be set aside. */
+/**
+ * Drops a unit that the importer has only inferred if the existing series has no unit.
+ * Otherwise the journal would reject the readings for their different unit.
+ */
 export function continuing(column: Column, register: SeriesRegister): Column {
   const isBare = column.isUnitInferred && register.get(register.targetOf(column.series.name))?.unit === null;
   return isBare ? { ...column, series: { ...column.series, unit: null } } : column;
 }
 
-/** A double holds every decimal of up to 15 digits. */
+/** Converts a scaled integer to a reading's value. Up to 15 digits fit into a double, and longer numbers keep their digits as a bigint. */
 function numberOf(integer: number | bigint, decimals: number): ReadingValue | null {
   if (integer === EMPTY) return null;
   return integer < 1e15 && integer > -1e15 ? Number(`${integer}e${-decimals}`) : { digits: BigInt(integer), exponent: -decimals };
@@ -78,7 +90,7 @@ interface Visitor {
   onBad?(series: string): void;
 }
 
-/** Visits the values that the journal lacks. */
+/** Calls the visitor for each value that is not in the journal yet, and for each such value that is marked as bad. */
 export async function eachValue({ source, plan, series }: Recipe, columns: readonly Column[], visitor: Visitor): Promise<void> {
   const bySensor = Map.groupBy(columns, ({ sensor }) => sensor);
   const sensorsIn = plan.series === null || series.size === 0 ? () => [null] : sensorFinder(plan.series);

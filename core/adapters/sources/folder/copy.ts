@@ -1,4 +1,7 @@
-/** Copies the complete lines of a file that may be growing. */
+/**
+ * Takes a snapshot of a data file to which another program may still be appending.
+ * The snapshot is an encrypted temporary file, and contains only complete lines.
+ */
 
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -8,7 +11,10 @@ import type { FileMark } from './marks.ts';
 
 const PIECE_BYTES = 1 << 20;
 
-/** Copies the file without a last line that has no line break yet. `hasGrown` says whether it still begins with the marked bytes. */
+/**
+ * Copies the file up to its last line break, or entirely if `isWhole`. `mark` has the length and hash of the part that was read last time.
+ * In the result, `hasGrown` is true if the file still begins with that part.
+ */
 export async function copyLines(path: string, isWhole: boolean, mark: FileMark | undefined, target: KeyedFile) {
   const file = await open(path).catch((error: unknown) => {
     throw unreadable(path, error);

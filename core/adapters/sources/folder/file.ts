@@ -1,4 +1,7 @@
-/** Reads one file of a folder. The importer does that, so a cell means the same as in an import by hand. */
+/**
+ * Reads one file of a watched folder, or each file in an archive, and stores the new readings. The normal importer parses the file, so a
+ * cell means the same as in a manual import. A file's *mark* records how far it has been read (marks.ts).
+ */
 
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -22,13 +25,13 @@ interface FolderFile {
   readonly isWhole: boolean;
 }
 
-/** Why a file or a member of an archive is not read. The error is null if it waits for an answer, or for its first rows. */
+/** Why a file, or a file in an archive, was not read. `error` is null if the file waits for a decision of the owner, or has no rows yet. */
 export interface Refusal {
   readonly name: string;
   readonly error: unknown;
 }
 
-/** @throws AppError `JOURNAL_*`, `DISK_*` */
+/** Stores the file's new readings, and returns the reasons for anything that was not read. @throws AppError `JOURNAL_*`, `DISK_*` */
 export async function takeFile(folder: Folder, { path, version, splits, isWhole }: FolderFile): Promise<Refusal[]> {
   const { context, marks } = folder;
   const name = basename(path);
@@ -53,7 +56,10 @@ export async function takeFile(folder: Folder, { path, version, splits, isWhole 
   }
 }
 
-/** The importer names the format of a measurement file by its first bytes, so the file needs no copy. Half a first line is no fault. */
+/**
+ * Explains why a file that has an unsupported format, or no complete line, is not read.
+ * No copy is needed, because the importer recognises a format by its first bytes. An incomplete first line is not an error.
+ */
 export async function refuseFile(folder: Folder, path: string): Promise<Refusal[]> {
   const name = basename(path);
   return readHeader(path).then(
@@ -73,7 +79,7 @@ async function take(folder: Folder, name: string, file: InputFile, after: Omit<F
     return (await takeTable(folder, { name, file, before: hasGrown || isSame ? mark : undefined, after })) ? [] : [{ name, error: null }];
   } catch (error) {
     if (!isAppError(error, 'DATASET_EMPTY')) return [refusalOf(folder, name, error)];
-    // The file of an idle day has no rows, and a logger's new file has none at first.
+    // An empty table is not an error. The file of an idle day has no rows, and a logger's new file has none at first.
     folder.marks.set(name, { ...after, line: 0 });
     return [];
   }

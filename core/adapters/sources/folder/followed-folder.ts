@@ -1,4 +1,8 @@
-/** Decides at each look which files of a folder need to be read, and tells the owner about those that cannot be. */
+/**
+ * Polls a folder into which machines write data files. Each poll reads the new and changed files, and reports to the owner which files
+ * cannot be read. A file's *mark* records how far it has been read. If it is unclear which machine some rows belong to, the owner gets a
+ * question, and the answer `split` separates the rows into several series.
+ */
 
 import { join } from 'node:path';
 import { isAppError } from '../../../base/app-error.ts';
@@ -15,7 +19,7 @@ import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
 
 const RETRY_MS = 600_000;
-/** Of the files that an earlier version has read, this many of the newest are checked for questions. */
+/** Files that an earlier version of Vouchsafe has read are checked for ambiguities again, but only this many of the newest. */
 const CHECKED_MAX = 20;
 const NAMED_MAX = 3;
 /** These formats can be read only when they are complete. */
@@ -23,7 +27,10 @@ const wholeFormats = /\.(json|xlsx|xlsm|parquet|zip|gz)$/i;
 
 export class FollowedFolder {
   readonly #folder: Folder;
-  /** The files that are not read. They are tried again when they, the presets or the answers change, after a reset, and after ten minutes. */
+  /**
+   * The files that could not be read. A file is tried again when it changes, when the saved import settings or the owner's answers change,
+   * when its series is reset, and after ten minutes.
+   */
   readonly #refused = new Map<string, { readonly version: string; readonly refusals: readonly Refusal[]; untilMs: number }>();
   #seen = new Map<string, string>();
   #choices = '';
@@ -77,7 +84,10 @@ export class FollowedFolder {
     }
   }
 
-  /** Known files come before new ones, which are compared with them. Old files are checked newest first, because those have won. */
+  /**
+   * Returns the files to read, in order. Files that an earlier version of Vouchsafe has read are checked first, newest first, because newer
+   * values have replaced older ones. Changed files come before new ones, which are compared with them.
+   */
   #due(splits: number): [name: string, version: string][] {
     const { marks } = this.#folder;
     const files = [...this.#seen];
@@ -101,7 +111,10 @@ export class FollowedFolder {
     await context.journal.store(batch);
   }
 
-  /** An older source has always left archives and measurement files alone, so it names them without raising an alarm. */
+  /**
+   * Reports the first refused file as the source's error, and others as notes.
+   * A source from version 0.2.0 or earlier has always ignored archives and measurement files, so for it these files are only notes.
+   */
   #report(): void {
     const { context } = this.#folder;
     const { series } = context.journal;

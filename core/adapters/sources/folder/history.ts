@@ -1,4 +1,8 @@
-/** Holds a file back if it contradicts what its series have received so far (docs/spec/sources.md, "Files that contradict their series"). */
+/**
+ * Checks a data file in a watched folder against the readings that its series already have. The file is held back if it contradicts them,
+ * for example with another unit or with values that seem to come from another machine (docs/spec/sources.md, "Files that contradict their
+ * series"). A label is a column that may identify a machine, and the `marks` record what each earlier file contained.
+ */
 
 import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -15,7 +19,7 @@ import { isSuspect, measuredIn } from './labels.ts';
 import type { FileMark, Marks } from './marks.ts';
 import { isOtherLevel } from './newcomers.ts';
 
-/** The level of a series comes from about this many of its latest rows. */
+/** The level of a series, which is the range of its recent values, is computed from about this many rows. */
 const LEVEL_ROWS = 1000;
 
 export interface Folder {
@@ -24,7 +28,10 @@ export interface Folder {
   readonly reader: JournalReader;
 }
 
-/** Returns how the stored rows of the file were read, or else the latest files with one of its series of numbers. */
+/**
+ * Returns the date order and decimal marks with which the file's stored rows were read.
+ * The fallback is the notation of the latest files that share a numeric series with this file.
+ */
 export function earlierNotation(marks: Marks, before: FileMark | undefined, columns: readonly Column[]): Notation {
   const own = new Set(columns.filter(({ kind }) => kind === 'number').map(({ series }) => series.name));
   const latestWith = (field: keyof Notation) =>
@@ -32,7 +39,10 @@ export function earlierNotation(marks: Marks, before: FileMark | undefined, colu
   return firstOf([before?.stretch?.notation, { order: latestWith('order')?.order, decimals: latestWith('decimals')?.decimals }]);
 }
 
-/** Asks if a new file has another label than its series began with, and if the label's name or the values suggest another machine. */
+/**
+ * Returns a question for the owner if a new file seems to come from another machine. That is the case if a label differs from the one in
+ * the series' first row, and the label's name or a jump in the values supports the suspicion.
+ */
 export async function otherMachineIn(inspection: Inspection, claims: Claims, earlier: Folder): Promise<FileQuestion[]> {
   const { reading, columns, labels } = inspection;
   const { plan } = reading.recipe;
@@ -67,7 +77,7 @@ async function beginsAtOtherLevel(recipe: Recipe, columns: readonly Column[], { 
   });
 }
 
-/** Counts the bad values of the file, and how many more the stored rows have now than when they were read. */
+/** Counts the file's bad values. `added` says how many more of the already stored values count as bad now than when they were read. */
 export async function countBad(recipe: Recipe, columns: readonly Column[], before: FileMark | undefined) {
   const own = new Set(columns.map(({ series }) => series.name));
   const read = new Set(before?.stretch?.series);
@@ -85,7 +95,7 @@ export async function countBad(recipe: Recipe, columns: readonly Column[], befor
         if (isStored && read.has(series)) amongStored++;
       },
     });
-  // The lines of joined tables are not in the order of the file.
+  // Skip the comparison for joined tables, because their lines are not in the order of the file.
   const earlier = recipe.source.tables === undefined ? before?.stretch?.bad : undefined;
   return { bad, added: amongStored - (earlier ?? amongStored) };
 }
@@ -94,7 +104,10 @@ export function fromStart(columns: readonly Column[]): Column[] {
   return columns.map((column) => ({ ...column, afterLine: 0 }));
 }
 
-/** The journal would set aside the values of another type or unit. @throws AppError `SOURCE_SERIES_CHANGED` */
+/**
+ * Refuses a file whose values have another type or unit than their series, because they could not be stored.
+ * @throws AppError `SOURCE_SERIES_CHANGED`
+ */
 export async function requireSameKinds(register: SeriesRegister, recipe: Recipe, columns: readonly Column[]): Promise<void> {
   const isRefused = ({ series, kind }: Column) => {
     const target = register.targetOf(series.name);

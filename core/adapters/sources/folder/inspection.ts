@@ -1,4 +1,9 @@
-/** Lets the importer read a file of a folder, with what the owner's answers and the earlier files say about its columns. */
+/**
+ * Decides how to read a data file in a watched folder, where no user is present to answer the importer's questions.
+ * It uses saved import settings (a preset), the owner's earlier answers, and what earlier files have shown.
+ * The main decision is which columns identify a machine or tag. Candidates are called labels, and the chosen ones keys.
+ * The rows are *split* into separate series by the keys. Remaining doubts become questions for the owner.
+ */
 
 import { AppError } from '../../../base/app-error.ts';
 import { CLASSIC_BAD } from '../../../dataset/fields/quality.ts';
@@ -19,7 +24,7 @@ import { type Column, columnsOf } from './columns.ts';
 import { type FileLabels, faintIn, labelsIn, stepsIn } from './labels.ts';
 import type { Marks } from './marks.ts';
 
-/** `series` is the file or column that the owner is asked about. */
+/** A question for the owner. Its field `series` names the file or column concerned. */
 export interface FileQuestion extends About {
   readonly code: SetAside;
 }
@@ -28,12 +33,15 @@ export interface Inspection {
   readonly reading: Reading;
   readonly preset: Preset | undefined;
   readonly columns: readonly Column[];
-  /** The names of its series before any split. An answer applies to all files that share one of them. */
+  /** The names of the file's series before any split. An answer of the owner applies to all files that share one of these names. */
   readonly names: readonly string[];
   readonly labels: FileLabels;
-  /** Whether the file continues inherited series. It is then read in spite of its questions, without splitting machines. */
+  /**
+   * Whether the file continues series from Vouchsafe 0.2.0 or earlier.
+   * It is then read in spite of open questions, and is not split by machine.
+   */
   readonly isInherited: boolean;
-  /** Whether the names of such files tell sensors apart. */
+  /** Whether the file's name identifies the sensor. */
   readonly isByFile: boolean;
   /** Whether the preset says which columns tell machines apart. */
   readonly isChosen: boolean;
@@ -41,7 +49,10 @@ export interface Inspection {
   readonly settled: readonly FileQuestion[];
 }
 
-/** A file without a preset is read only if it leaves no doubt at all. @throws AppError `IMPORT_NEEDS_OWNER`, `DATASET_*`, `SOURCE_*` */
+/**
+ * Works out the file's series and open questions. A file without a preset is read only if the importer has no doubt at all.
+ * @throws AppError `IMPORT_NEEDS_OWNER`, `DATASET_*`, `SOURCE_*`
+ */
 export async function inspect(context: SourceContext, file: InputFile, claims: Claims, marks: Marks): Promise<Inspection> {
   const { presets, preset: chosen } = context.settings();
   const preset = chosen === undefined ? await presetOf(file, presets, marks) : presets.find(({ name }) => name === chosen);
@@ -84,7 +95,10 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   };
 }
 
-/** Files of different kinds may share a column such as `machine` or `status`, so such columns count only if there is no other. */
+/**
+ * Returns the series names by which we recognise files of one kind.
+ * Different kinds may share a column such as `machine` or `status`, so such columns count only if there is no other.
+ */
 function namesIn(recipe: Recipe, register: SeriesRegister): string[] {
   const all = columnsOf(recipe, undefined, register);
   const described = new Set([...recipe.plan.labels, ...recipe.plan.qualities].map(({ column }) => column));
@@ -92,7 +106,7 @@ function namesIn(recipe: Recipe, register: SeriesRegister): string[] {
   return (measured.length > 0 ? measured : all).map(({ series }) => series.name);
 }
 
-/** A daily file keeps the preset of the earlier days if a column is added. */
+/** Finds the preset for the file's header. If a column is added to a daily file, the file keeps the preset of the earlier days. */
 async function presetOf(file: InputFile, presets: readonly Preset[], marks: Marks): Promise<Preset | undefined> {
   if (presets.length === 0) return undefined;
   const header = await readHeader(file);
@@ -101,7 +115,7 @@ async function presetOf(file: InputFile, presets: readonly Preset[], marks: Mark
   return presetFor(presets, header) ?? presets.findLast((each) => fitsWider(each, header) && wasUsed(each));
 }
 
-/** One way to read the file. */
+/** The result of inspecting the file with one set of import options. */
 class Attempt {
   readonly #file: InputFile;
   readonly preset: Preset | undefined;
@@ -136,7 +150,10 @@ class Attempt {
     return topics.filter((topic) => topic[0] === kind && !isAccepted(topic, this.#accepted)).map((topic) => topic.slice(1));
   }
 
-  /** The source asks about a split itself. A file that so far has only bad values has no numbers. */
+  /**
+   * Throws if the importer has a doubt that the preset does not accept. A doubt about splitting is ignored, because the source asks the
+   * owner itself. So is the lack of numbers in a file that has only bad values so far.
+   */
   requireSettled(ignored?: Topic[0]): void {
     const { questions, losses, recipe } = this.reading;
     const isMoot = (kind: Topic[0]) => kind === 'split' || kind === ignored || (kind === 'no-numbers' && recipe.badValues > 0);
@@ -148,7 +165,10 @@ class Attempt {
   }
 }
 
-/** A day may begin with bad values only. The earlier files then show what its codes mean. */
+/**
+ * Applies the quality codes of OPC Classic if earlier files with the same subject (name without dates) used them.
+ * A day's file may begin with bad values only, and then does not show what its codes mean.
+ */
 async function withKnownCodes(attempt: Attempt, marks: Marks, own: string): Promise<Attempt> {
   const unsure = attempt.reading.recipe.plan.qualities.filter(({ scheme }) => scheme !== 'classic').map(attempt.nameOf);
   if (
@@ -173,7 +193,10 @@ function knownSteps({ reading, nameOf }: Attempt, marks: Marks): string[] {
   ];
 }
 
-/** A file may show one machine only. The owner's answers and the earlier files then say which columns tell machines apart. */
+/**
+ * Splits the file by the columns that are known to identify machines, from the owner's answers or from earlier files.
+ * The file itself may not show this, because it may have rows of one machine only.
+ */
 async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly string[], register: SeriesRegister): Promise<Attempt> {
   const { plan } = attempt.reading.recipe;
   const { labels, layout } = plan;
@@ -188,7 +211,7 @@ async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly s
 }
 
 async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesRegister): Promise<Omit<Inspection, 'names' | 'preset'>> {
-  // The assumed answers keep every plausible value.
+  // Unknown quality codes do not block this file, because the importer's default answers keep every plausible value.
   const unknown = [...new Set(unsplit.openSubjects('quality-code').map(([code = '']) => code))];
   unsplit.requireSettled('quality-code');
   const { reading } = unsplit;
@@ -212,7 +235,10 @@ async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesReg
   };
 }
 
-/** Asks about the likeliest column only, because splitting by it may explain the others. */
+/**
+ * Returns the questions about columns that may identify a machine.
+ * Of the suspects, only the likeliest is asked about, because splitting by it may explain the others.
+ */
 function columnQuestions(doubtful: readonly string[], { suspects }: FileLabels, register: SeriesRegister): FileQuestion[] {
   const open = (names: Iterable<string>) => [...names].filter((name) => !register.isAccepted('unclear-column', name));
   const asked = open(doubtful).length > 0 ? open(doubtful) : open(suspects.keys()).slice(0, 1);

@@ -1,4 +1,8 @@
-/** Finds out whose rows a file has so far. An import sees all machines at once, but a growing file shows them one by one. */
+/**
+ * Finds out which machines the rows of a data file belong to, for a source that watches a folder. A *label* is a column that may identify a
+ * machine or tag. A manual import sees all machines at once, but a growing file reveals them one by one. We therefore watch for a label
+ * that changes as if another machine had appeared.
+ */
 
 import { keyOf } from '../../../dataset/fields/keys.ts';
 import { mayLabel } from '../../../dataset/import/columns/labels.ts';
@@ -22,7 +26,7 @@ const YOUNG_ROWS = 60;
 export interface FileLabels {
   /** The columns that certainly name a machine or a tag. */
   readonly keys: readonly string[];
-  /** The cells of these and all possible labels, in the first row of each sensor. */
+  /** For each sensor, the values of the keys and of all other labels in its first row. */
   readonly cells: ReadonlyMap<string | null, Readonly<Record<string, string>>>;
   /** The labels that change as if another machine had begun, each with an example. */
   readonly suspects: ReadonlyMap<string, string>;
@@ -30,7 +34,7 @@ export interface FileLabels {
   readonly cleared: readonly string[];
 }
 
-/** The labels in `steps` name no machine. */
+/** Scans the file, and classifies its labels. The labels in `steps` are skipped, because they are known to count samples or phases. */
 export async function labelsIn(recipe: Recipe, steps: readonly string[] = []): Promise<FileLabels> {
   const { source, plan } = recipe;
   const { series, layout } = plan;
@@ -80,7 +84,10 @@ export async function labelsIn(recipe: Recipe, steps: readonly string[] = []): P
   return { keys: [...keys, ...steady].map(nameOf), cells, suspects, cleared };
 }
 
-/** The importer lists a column as faint only if its values recur. In the first rows of a file, they cannot. */
+/**
+ * Returns the "faint" columns: those that could identify machines, although their names do not suggest it. The importer finds them by
+ * recurring values, which a file with few rows lacks. For such a file, we add the columns of whole numbers that could be labels.
+ */
 export function faintIn({ faint, labels, layout, time }: Plan): readonly number[] {
   if (layout.sample.length >= YOUNG_ROWS) return faint;
   const taken = new Set([...faint, ...[...labels, ...(time?.parts ?? [])].map(({ column }) => column)]);
@@ -105,7 +112,10 @@ export function stepsIn({ labels, layout }: Plan): string[] {
   return labels.filter(isStep).map(({ column }) => optionName(layout, column));
 }
 
-/** A `type`, a `phase` or a remark also changes for one machine, and a bare number often counts rows. */
+/**
+ * Whether a change in this label suggests another machine.
+ * Not every change does: a `type`, a `phase` or a remark also changes for one machine, and a bare number often counts rows.
+ */
 export function isSuspect({ strength, isText }: LabelColumn, name: string, isSameTime: boolean): boolean {
   const { label } = keyOf(name);
   if (strength === 'sure') return true;

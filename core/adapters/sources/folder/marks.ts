@@ -1,4 +1,8 @@
-/** Remembers how far each file of a folder has been read, and what it held. A member of an archive has the name `ARCHIVE/MEMBER`. */
+/**
+ * Remembers the progress of a source that reads data files from a folder. For each file, a *mark* says how far the file has been read, and
+ * which series and time range it contained. The marks are saved in an encrypted file in the folder of the journal, the source's store of
+ * readings. A file inside an archive has the name `ARCHIVE/MEMBER`.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,9 +11,12 @@ import type { JournalPlace } from '../../journal/segment.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../system/keyed-file.ts';
 
-/** New files are still compared with this many files that have left the folder. */
+/** We keep the marks of this many files that were removed from the folder, so that new files can still be compared with them. */
 const GONE_MAX = 1000;
 
+/**
+ * A summary of a file's content: its time range, its series, and how it was parsed. `subject` is the file's name without ending and dates.
+ */
 export interface Stretch {
   readonly subject: string;
   readonly preset?: string | undefined;
@@ -20,10 +27,13 @@ export interface Stretch {
   readonly series: readonly string[];
   /** The columns with quality codes of OPC Classic. */
   readonly classic: readonly string[];
-  /** Missing if Vouchsafe 0.3.0 or earlier read the file, and so is the number of its `bad` values. */
+  /**
+   * The file's date order and decimal marks.
+   * This field and `bad`, the number of bad values, are missing if Vouchsafe 0.3.0 or earlier read the file.
+   */
   readonly notation?: Notation;
   readonly bad?: number;
-  /** The labels that have turned out to count samples or phases. */
+  /** The columns that looked like machine names, but proved to count samples or phases. */
   readonly steps?: readonly string[];
 }
 
@@ -34,7 +44,7 @@ export interface FileMark {
   readonly length: number;
   readonly sha256: string;
   readonly line: number;
-  /** Stands for the owner's splits at that time. Missing if Vouchsafe 0.2.0 or earlier read the file. */
+  /** A checksum of the owner's decisions to split series when the file was read. Missing if Vouchsafe 0.2.0 or earlier read the file. */
   readonly splits?: number;
   readonly stretch?: Stretch;
   readonly isGone?: true;
@@ -43,7 +53,10 @@ export interface FileMark {
 export class Marks {
   readonly #place: JournalPlace;
   readonly #marks = new Map<string, FileMark>();
-  /** Thousands of files share a few lists of series. The stored form has each list once, and afterwards its number. */
+  /**
+   * Interns the lists of series, because thousands of files share a few lists.
+   * The saved JSON has each list once, and then refers to it by number.
+   */
   readonly #lists = new Map<string, readonly string[]>();
   #isChanged = false;
 
@@ -53,7 +66,7 @@ export class Marks {
 
   async load(): Promise<void> {
     const sealed = await readFile(this.#path).catch((error: NodeJS.ErrnoException) => {
-      // The marks of files that have left the folder cannot be made again, so a failed read must not replace them.
+      // Do not start with empty marks after a read error. The marks of removed files could not be rebuilt.
       if (error.code !== 'ENOENT') throw error;
       return undefined;
     });

@@ -1,18 +1,23 @@
 /**
- * Notices a second machine by its values, whatever its column is called. The importer needs several turns for that.
- * A source must not store the first rows meanwhile, because it cannot take them back (docs/spec/sources.md).
+ * Detects that rows of a second machine have appeared in a growing data file. The sign is that a column's value (a label) changes while the
+ * measurements jump to another range, or the time repeats. The column's name does not matter.
+ * The importer detects this only after the machines have alternated several times.
+ * A source must notice it sooner, because it cannot take back rows that it has stored (docs/spec/sources.md).
  */
 
 import { isFarFrom, type Level } from '../../../dataset/fields/placeholders.ts';
 import { valueIn } from '../../../dataset/import/columns/decimal-marks.ts';
 import type { Plan } from '../../../dataset/import/plan.ts';
 
-/** A label that stays away for this many rows was a phase. Machines take turns. */
+/** If the first label does not return within this many rows, it named a phase. The rows of different machines would alternate. */
 const PHASE_ROWS = 5;
-/** After this many rows, the importer's verdict counts. */
+/** This many rows after a change, we drop the suspicion and rely on the importer's own detection. */
 const JUDGED_ROWS = 50;
 
-/** Whether a value has a level of its own. A machine that starts or stops has a 0 on one side. */
+/**
+ * Whether a value lies far outside the range seen so far (`level`).
+ * A jump from or to 0 does not count, because that is a machine starting or stopping.
+ */
 export function isOtherLevel(value: number, level: Level): boolean {
   const { least, greatest } = level;
   if (value === 0 || (least <= 0 && greatest >= 0) || !isFarFrom(value, level)) return false;
@@ -20,7 +25,10 @@ export function isOtherLevel(value: number, level: Level): boolean {
   return 2 * Math.abs(value - nearest) >= Math.max(Math.abs(value), Math.abs(nearest));
 }
 
-/** A whole number is more likely a measurement, unless it is a single digit or has lasted for some rows. A 0 belongs to a switch. */
+/**
+ * Whether a column's two values could be names of machines. A whole number is more likely a measurement, unless it is a single digit or has
+ * stayed the same for some rows. A 0 suggests an on/off switch.
+ */
 function mayBeNames(first: string, now: string, rows: number): boolean {
   if (first === '0' || now === '0') return false;
   return rows >= PHASE_ROWS || [first, now].every((label) => !/^\d{2,}$/.test(label));
@@ -49,7 +57,10 @@ export class Newcomers {
     this.#steady = new Map(watched.map((column) => [column, '']));
   }
 
-  /** The columns whose first change came with another level. The example is null if later rows have ended the doubt. */
+  /**
+   * The columns whose first change looked like another machine, each with an example of the change.
+   * The example is null if later rows have cleared the suspicion.
+   */
   get found(): [column: number, example: string | null][] {
     return [...this.#changes].map(([column, { rows, absent, example }]) => [
       column,

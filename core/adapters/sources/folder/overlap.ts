@@ -1,4 +1,8 @@
-/** Compares a file with what other files have brought for the same series and time (docs/spec/sources.md). */
+/**
+ * Detects that two files in a watched folder have conflicting readings for the same series and time, for example because they come from
+ * different machines (docs/spec/sources.md). A `Stretch` summarises a file's series and time range, and its `subject` is the file's name
+ * without ending and dates. The journal holds the readings that are already stored.
+ */
 
 import { isAppError } from '../../../base/app-error.ts';
 import type { Recipe } from '../../../dataset/import/recipe.ts';
@@ -6,7 +10,10 @@ import { isSameValue, type JournalReader, type ReadingValue, type SeriesReadings
 import { type Column, eachValue } from './columns.ts';
 import type { Stretch } from './marks.ts';
 
-/** The first row of a second machine may come just after the first machine's last one, but sooner than its next is due. */
+/**
+ * A row counts as overlapping if it is closer to another file's rows than this fraction of their interval.
+ * A second machine's first row may come just after the first machine's last row, but sooner than the next one is due.
+ */
 const DUE_SHARE = 0.9;
 const ASSUMED_STEP_MS = 60_000;
 
@@ -14,7 +21,7 @@ interface Compared {
   readonly recipe: Recipe;
   readonly columns: readonly Column[];
   readonly stretch: Stretch;
-  /** Whether an earlier version has stored these values. */
+  /** Whether an earlier version of Vouchsafe has already stored this file's values. */
   readonly isStored: boolean;
 }
 
@@ -27,13 +34,19 @@ export function overlaps(own: Stretch, other: Stretch): boolean {
   return own.fromMs > other.fromMs - dueMs && own.toMs < other.toMs + dueMs;
 }
 
-/** One row shows no pace. But if the names differ only in a serial number, each file may be complete with one row. */
+/**
+ * Returns the interval between the rows of `other`. A file with one row has no interval, so we assume one.
+ * The exception is files whose names differ only in a serial number, because each of those may be complete with one row.
+ */
 function stepOf(other: Stretch, own: Stretch): number {
   const stemOf = ({ subject }: Stretch) => subject.replace(/[\da-f-]{8,}|\d{2,}[\d_.-]*$/gi, '');
   return other.stepMs > 0 || stemOf(other) === stemOf(own) ? other.stepMs : ASSUMED_STEP_MS;
 }
 
-/** `repeats` means that the journal has all new values already. `rivals` must not be empty. */
+/**
+ * Compares a file's new values with the journal. Returns `differs` for a conflict, `repeats` if the journal already has all values, and
+ * otherwise `fits`. `rivals` are the overlapping files, and must not be empty.
+ */
 export async function compare(
   journal: Pick<JournalReader, 'read'>,
   { recipe, columns, stretch, isStored }: Compared,
@@ -61,12 +74,13 @@ export async function compare(
       else counts[placeAmong(readings, BigInt(time.seconds) * 1_000_000_000n + BigInt(time.nanos), value, dueNs)]++;
     },
   });
-  // The journal then has the values of both files, and so more than this file has for that time.
+  // If both files are already stored, a conflict shows as more readings in the journal than this file has for that time.
   const isWithin = (ns: bigint) => ns >= stretch.fromMs * 1e6 && ns <= stretch.toMs * 1e6;
   const isOtherSubject = rivals.some(({ subject }) => subject !== stretch.subject);
   if (isStored && isOtherSubject && read.reduce((sum, { timesNs }) => sum + timesNs.filter(isWithin).length, 0) > counts.same)
     return 'differs';
-  // A few late rows of the day before are no other sensor.
+  // Among files with one subject, tolerate a few rows between the stored ones.
+  // They are late rows of the day before, and not another sensor.
   const betweenMax = isOtherSubject ? 0 : counts.outside;
   if (counts.other > 0 || (counts.same === 0 && counts.between > betweenMax)) return 'differs';
   return counts.same > 0 && counts.between + counts.outside === 0 ? 'repeats' : 'fits';

@@ -1,4 +1,7 @@
-/** Follows a folder whose files appear or grow (docs/spec/sources.md). It only reads, and remembers how far it has read each file. */
+/**
+ * The kind of source that collects readings from a folder whose data files appear or grow (docs/spec/sources.md).
+ * It polls the folder, never changes the files, and remembers how far it has read each one.
+ */
 
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

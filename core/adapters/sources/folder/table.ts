@@ -1,4 +1,9 @@
-/** Brings the new rows of one table into a journal, or asks the owner whose they are. A table is a file, or a member of an archive. */
+/**
+ * Stores the new rows of one table from a watched folder in the journal, the source's store of readings.
+ * A table is a file, or a file inside an archive. If it is unclear which machine the rows belong to, the owner is asked first.
+ * A table's *mark* records how far it has been read, and its *stretch* summarises its series and time range. *Inherited* series come from
+ * Vouchsafe 0.2.0 or earlier, and keep receiving rows while a question is open.
+ */
 
 import { optionName } from '../../../dataset/import/decisions.ts';
 import { subjectOf, withoutEnding } from '../../../dataset/import/formats/file-names.ts';
@@ -21,7 +26,7 @@ const BATCH_BYTES = 1 << 18;
 const AFFECTED_MAX = 20;
 
 interface Table {
-  /** The name of its mark. */
+  /** The name under which the table's mark is saved. */
   readonly name: string;
   readonly file: InputFile;
   /** The earlier mark, if the table still begins with the rows that were read. */
@@ -29,7 +34,10 @@ interface Table {
   readonly after: Omit<FileMark, 'line'>;
 }
 
-/** Returns false if the table waits for the owner. @throws AppError of {@link inspect}, and the journal's errors */
+/**
+ * Stores the table's new rows. Returns false if the owner must answer a question first.
+ * @throws AppError of {@link inspect}, and the journal's errors
+ */
 export async function takeTable(folder: Folder, table: Table): Promise<boolean> {
   const { context, marks } = folder;
   const { journal } = context;
@@ -40,14 +48,15 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
   const { recipe } = reading;
   const placeAs = (subject: string) => placed(folder, table, inspection, claims, subject);
   let place = await placeAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
-  // The owner has called it another sensor, although its name differs only in a date.
+  // The owner has said that this file is from another sensor, although its name differs only in a date.
+  // So its full name must identify its series.
   if (place.outcome === 'differs' && journal.series.isSplit(name) && marks.get(name) === undefined)
     place = await placeAs(withoutEnding(table.file.name));
   const { columns, stretch, outcome, rival, newlyBad } = place;
   const questions = [...inspection.questions];
   if (questions.length === 0 && !before?.line && !isInherited && !inspection.isChosen)
     questions.push(...(await otherMachineIn({ ...inspection, columns }, claims, folder)));
-  // Earlier versions left archives alone, so an archive continues nothing.
+  // Earlier versions ignored archives, so a conflicting table in an archive waits for the owner even if its series are inherited.
   const isStored = isInherited && !(outcome === 'differs' && name.includes('/'));
   const answer = answerAbout(journal, name);
   if (outcome === 'differs' && answer !== 'replace' && !(isStored && answer === 'keep'))
@@ -80,19 +89,21 @@ async function placed({ context, marks, reader }: Folder, table: Table, inspecti
     await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
   const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
   const stretch = { ...stretchOf(inspection, all, subject), bad };
-  // The stored rows arrive again if they now have other values, or fewer gaps.
+  // Rows that are already stored are read again if they now parse to other values, or have fewer bad values.
   const isReadAgain = hasNewRows && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
-  // A series that a split has made gets the earlier rows too. The lines of joined tables are not in the order of the file.
+  // Decide where each series resumes. A series that is new after a split by machine starts at the first row.
+  // So do changed joined tables, because their lines are not in the order of the file.
   const read = new Set(before?.stretch?.series ?? (isInherited || after.splits === 0 ? stretch.series : []));
   const line = recipe.source.tables === undefined || before?.version === after.version ? (before?.line ?? 0) : 0;
   const columns = all.map((column) => ({ ...column, afterLine: read.has(column.series.name) && !isReadAgain ? line : 0 }));
-  // A split ends inherited series, which is too much for a shared column such as `status` that nobody sells.
+  // For inherited series, ignore conflicts in a shared column such as `status` that no feed sells.
+  // Resolving them by a split would end the inherited series.
   const matters = (series: string) => !isInherited || inspection.names.includes(series) || context.journal.series.isSold(series);
   const own = new Set(stretch.series.filter(matters));
   const rivals = marks
     .filesWith((other) => overlaps(stretch, other) && other.series.some((series) => own.has(series)))
     .filter((other) => other.name !== name && !(before !== undefined && answerAbout(context.journal, other.name) === 'replace'));
-  // Nothing is known about the times of the files that an earlier version has read.
+  // The time ranges of files that an earlier version has read are unknown, so a table in an archive is compared over its whole range.
   const others = isInherited && name.includes('/') ? [...rivals, stretch] : rivals;
   const journal: Pick<JournalReader, 'read'> = {
     read: (series, fromMs, toMs) =>
@@ -107,7 +118,7 @@ async function placed({ context, marks, reader }: Folder, table: Table, inspecti
   return { columns, stretch, outcome, rival: rivals[0]?.name, newlyBad: added };
 }
 
-/** Whether an earlier version has read rows of the table. */
+/** Whether Vouchsafe 0.2.0 or earlier has read rows of the table, without today's checks. */
 function isUnchecked({ before }: Table): boolean {
   return before !== undefined && before.splits === undefined;
 }
@@ -129,7 +140,9 @@ function stretchOf({ reading: { recipe }, preset }: Inspection, columns: readonl
   };
 }
 
-/** An answer about a file also covers the files whose names differ only in a date. */
+/**
+ * Returns the owner's answer about this file's conflict with another. An answer also covers the files whose names differ only in a date.
+ */
 function answerAbout(journal: JournalWriter, name: string) {
   const patternOf = (file: string) => `${subjectOf(file)}/${file.replace(/\d+/g, '')}`;
   return journal.series.answers.findLast(({ code, series }) => code === 'same-stretch' && patternOf(series ?? name) === patternOf(name))
@@ -161,14 +174,17 @@ function affectedBy({ series: register }: JournalWriter, { columns, names }: Ins
   return [...new Set([...sold, ...names.slice(0, AFFECTED_MAX)])];
 }
 
-/** Later rows may show that a stored value was a placeholder. A journal cannot take it back. */
+/**
+ * Warns the owner that stored values have proved to be bad, for example placeholders that only later rows revealed.
+ * A journal cannot remove them.
+ */
 async function warnOfStoredBad(journal: JournalWriter, name: string, count: number, affects: string[]): Promise<void> {
   const batch = journal.batch();
   batch.askAboutFile('stored-bad', { series: name }, true, count, affects);
   await journal.store(batch);
 }
 
-/** Calls `onStored` with the last line that is on disk, also if a later line fails. */
+/** Writes the new rows to the journal in batches. Calls `onStored` with the last line that is on disk, even if a later line fails. */
 async function storeRows(journal: JournalWriter, recipe: Recipe, columns: readonly Column[], onStored: (line: number) => void) {
   const stored: Promise<{ line: number } | { error: unknown }>[] = [];
   let batch = journal.batch();

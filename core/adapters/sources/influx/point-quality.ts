@@ -1,4 +1,8 @@
-/** Applies the rules for the quality of messages to the fields and tags of a point (docs/spec/sources.md). */
+/**
+ * Filters out the values that their sender has marked as bad, for a source that receives InfluxDB writes.
+ * A point is one line of such a write, and a *mark* is a field or tag that states the quality, such as `status`.
+ * The rules are the same as for MQTT messages (docs/spec/sources.md).
+ */
 
 import { keyOf } from '../../../dataset/fields/keys.ts';
 import type { PointReader } from '../../../dataset/import/formats/points.ts';
@@ -20,7 +24,7 @@ interface Sender {
   readonly tags: Key['tags'];
 }
 
-/** Serves one write. */
+/** Checks the points of one write request. `sinkFor` returns the object to which a point's values must be added. */
 export class PointQuality {
   readonly #batch: Batch;
   readonly #levels: Levels;
@@ -47,7 +51,10 @@ export class PointQuality {
     return hasMark ? this.#judged(point, count, sender) : this.#trusting;
   };
 
-  /** A rule may name a measurement by one of its series. A number in a tag such as `status` says what is counted, as with HTTP. */
+  /**
+   * Finds the owner's rule for a measurement, and the tags that may state a quality. A rule may name the measurement by one of its series.
+   * A short number in a tag such as `status` is not a quality: it says what is counted, as with HTTP status codes.
+   */
   #senderOf(key: Key): Sender {
     const { measurement } = key;
     const chosen = this.#rules.find(({ match }) => match === '#' || `${match}.`.startsWith(`${measurement}.`));
@@ -66,7 +73,7 @@ export class PointQuality {
     const shared = contextOf('no-time');
     readQuality(judge, fields, '', shared);
     const details = detailsIn(judge, fields, shared);
-    // A mark is right also while it says that the values beside it are not.
+    // The field that marks the other values as bad is itself valid, so it is stored.
     const measured = own.filter(({ field }) => !shared.badMark?.startsWith(`${field}: `));
     const contexts = new Map(measured.map(({ name, field }) => [name, { key: keyOf(field), context: details.get(field) ?? shared }]));
     const add: ReadingSink['add'] = (series, ms, ns, value) => {

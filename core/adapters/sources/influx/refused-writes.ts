@@ -1,4 +1,7 @@
-/** Shows the owner the writes that were refused as a whole. Their senders tell only their own logs. */
+/**
+ * Records the InfluxDB write requests that a source has refused entirely, for example because of a wrong token.
+ * They become warnings in the source's journal, where the owner sees them. Otherwise the refusal would appear only in the sender's own log.
+ */
 
 import { isAppError } from '../../../base/app-error.ts';
 import type { Batch } from '../../journal/batch.ts';
@@ -10,7 +13,7 @@ const SENDERS_MAX = 10;
 
 export class RefusedWrites {
   readonly #journal: JournalWriter;
-  /** When each sender's wrong token was last recorded, on the steady clock. */
+  /** When each sender's wrong token was last recorded, by `performance.now()`. */
   readonly #recordedMs = new Map<string, number>();
 
   constructor(journal: JournalWriter) {
@@ -27,7 +30,10 @@ export class RefusedWrites {
     return this.#record((batch) => batch.setAside('refused-write', { series: sender, example }));
   }
 
-  /** One computer may run a second program with a wrong token, so a recent warning stays. */
+  /**
+   * Clears a sender's warning after it has used the right token.
+   * A recent warning stays, because the same computer may run a second program with a wrong token.
+   */
   accepted(sender: string, batch: Batch): void {
     if (!this.#isRecent(sender)) batch.resolve('wrong-token', sender);
   }

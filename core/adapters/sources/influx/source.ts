@@ -1,6 +1,8 @@
 /**
- * Listens for InfluxDB's write API, versions 1 to 3 (docs/spec/sources.md).
- * Telegraf keeps a batch after 401 and 503, splits it after 413, and discards it after 400. So 400 is only for what can never be stored.
+ * The kind of source that receives readings over HTTP.
+ * It implements InfluxDB's write API, versions 1 to 3, and stores the readings in the source's journal (docs/spec/sources.md).
+ * The status codes are chosen for Telegraf, which retries a batch after 401 and 503, splits it after 413, and discards it after 400.
+ * So 400 is only for data that can never be stored.
  */
 import { isUtf8 } from 'node:buffer';
 import { hash, timingSafeEqual } from 'node:crypto';
@@ -158,7 +160,7 @@ class Writes {
     if (this.#isAllowed(request.headers.authorization ?? '', url.searchParams.get('p')))
       return this.#write(request, sender, url.searchParams.get('precision') || usualPrecision);
     await this.#refused.wrongToken(sender);
-    // Telegraf's output for version 1 discards its batch after every status from 400 to 499.
+    // Telegraf's output for version 1 discards its batch after every status from 400 to 499, so it gets 503 instead of 401.
     const wouldDiscard = path === '/write' && /^telegraf/i.test(request.headers['user-agent'] ?? '');
     return refusal(wouldDiscard ? 503 : 401, 'the token is wrong');
   }
@@ -181,7 +183,7 @@ class Writes {
     const { sinkFor } = new PointQuality(batch, this.#levels, this.#qualities, this.#context.settings().rules);
     const badLine = readPoints(text, { precision, nowMs: this.#stamp(), isLossy: !isUtf8(body), sinkFor }, batch);
     await this.#context.journal.store(batch);
-    // The sender has marked these values itself, so they are no fault of its write.
+    // Values that the sender itself has marked as bad do not count as errors of the request.
     const { 'bad-quality': _, ...faults } = batch.counts;
     const reasons = setAsideList(faults).map(({ reason, count }) => `${count} set aside: ${english(reason)}`);
     if (reasons.length === 0) return { status: 204 };
@@ -189,14 +191,17 @@ class Writes {
     return refusal(400, `partial write: ${batch.readings} readings stored. ${reasons.join(' ')}${where}`);
   }
 
-  /** Each request gets its own millisecond. Otherwise a line without a time could replace the one of the request before. */
+  /**
+   * Returns the timestamp for lines that have none.
+   * Each request gets its own millisecond, so that such a line does not replace one from the previous request.
+   */
   #stamp(): number {
     const nowMs = Date.now();
     this.#lastStampMs = nowMs <= this.#lastStampMs && this.#lastStampMs < nowMs + 1000 ? this.#lastStampMs + 1 : nowMs;
     return this.#lastStampMs;
   }
 
-  /** Version 1 clients send the token as the password, with any user name. */
+  /** Checks the request's token. Version 1 clients send it as the password, with any user name. */
   #isAllowed(authorization: string, password: string | null): boolean {
     const [, scheme = '', value = password ?? ''] = /^(Token|Bearer|Basic) +(\S+)$/i.exec(authorization) ?? [];
     const shown = scheme.toLowerCase() === 'basic' ? Buffer.from(value, 'base64').toString() : value;
@@ -205,7 +210,10 @@ class Writes {
     return tokenHash !== null && timingSafeEqual(hash('sha256', token, 'buffer'), Buffer.from(tokenHash, 'hex'));
   }
 
-  /** After a refusal, the rest of the body is read and dropped. A client that is still sending would otherwise miss the answer. */
+  /**
+   * Reads the body, or returns a refusal.
+   * After a refusal, the rest of the body is read and dropped, because a client that is still sending would otherwise miss the response.
+   */
   #bodyOf(request: IncomingMessage): Promise<Buffer | Reply> {
     return new Promise((resolve) => {
       let pieces: Buffer[] | null = [];

@@ -1,4 +1,7 @@
-/** Reads a broker's address. It is not parsed as a URL, because `#`, `?` and `%` are ordinary parts of a topic. */
+/**
+ * Parses the address of an MQTT broker with its topic filter, such as `mqtts://broker:8883/plant/#`.
+ * The whole address cannot be parsed as a URL, because `#`, `?` and `%` are ordinary characters in a topic.
+ */
 
 import { bareHost } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
@@ -28,7 +31,7 @@ export function brokerAddressOf(address: string): BrokerAddress {
     throw addressInvalid(say`The address does not name a broker.`, say`Write it like mqtts://broker.example:8883/plant/#.`);
   const scheme = given.toLowerCase() as keyof typeof PORTS;
   const isWebSocket = scheme.startsWith('ws');
-  // Brokers publish their address with this path. As a topic, it would bring nothing.
+  // Brokers often publish their WebSocket address with the path /mqtt. We would take that path for a topic, and receive nothing.
   if (isWebSocket && /^mqtt\/?(?:\?|$)/.test(path ?? ''))
     throw addressInvalid(
       say`The source adds the path /mqtt by itself.`,
@@ -42,7 +45,8 @@ export function brokerAddressOf(address: string): BrokerAddress {
     );
   if (/^\$(share|queue)\//.test(topic))
     throw addressInvalid(say`A shared subscription would take messages away from other programs.`, say`Give the topic alone.`);
-  // Without the births nothing can be read, and without the changes and deaths a value would hold for ever.
+  // A Sparkplug filter must cover all message types.
+  // Without birth messages nothing can be decoded, and without data and death messages an old value would seem valid for ever.
   const [namespace, , type = '+', , device = '#'] = topic.split('/');
   if (namespace === 'spBv1.0' && !(['+', '#'].includes(type) && device === '#'))
     throw addressInvalid(

@@ -1,4 +1,8 @@
-/** Asks for missing Sparkplug births, at a limited rate. A rebirth loads the node and every program that listens to it. */
+/**
+ * Requests missing birth messages for an MQTT source. In the Sparkplug protocol, a node announces its metrics in a birth message, without
+ * which its data cannot be decoded. We fetch the births that the broker has retained, and ask nodes for a rebirth if publishing is allowed.
+ * The rate is limited, because a rebirth puts load on the node and on all its subscribers.
+ */
 import type { Connection } from './connection.ts';
 
 const PAUSE_MS = 60_000;
@@ -15,7 +19,10 @@ export class BirthRequests {
     this.#mayPublish = mayPublish;
   }
 
-  /** `names` are `GROUP/NODE[/DEVICE]`. `nowMs` comes from a clock that nobody sets. */
+  /**
+   * Requests the births of `names`, as far as the rate limit allows. Each name is `GROUP/NODE[/DEVICE]`.
+   * `nowMs` must come from a monotonic clock.
+   */
   ask(connection: Pick<Connection, 'fetchBirths' | 'askForRebirth'>, names: readonly string[], nowMs: number): void {
     if (names.length === 0) return;
     let room = this.#mayPublish ? NODES_A_SECOND : 0;

@@ -1,6 +1,8 @@
 /**
- * One connection to a broker. It has no will, and does not reconnect (docs/spec/machines.md).
- * Invariant: the request for a Sparkplug rebirth is the only message that it can publish.
+ * One connection to an MQTT broker: it logs in, subscribes, and passes the messages to a `Receiver`.
+ * It sets no last-will message, and does not reconnect (docs/spec/machines.md).
+ * In this file, "certificates" are Sparkplug birth certificates, the messages in which nodes announce their metrics.
+ * Invariant: the request for a Sparkplug rebirth is the only message that the connection can publish.
  */
 import { randomInt } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -19,17 +21,20 @@ import { openSocket, RESPONSE_TIMEOUT_MS } from './socket.ts';
 import { PACKET_BYTES_MAX, Wire } from './wire.ts';
 
 const PING_MS = 1000;
-/** Pauses between pings are counted instead of seconds, so a slow disk does not look like a stalled broker. */
+/**
+ * The broker counts as stalled after this many ping intervals without data.
+ * We count timer ticks instead of seconds, so that a slow disk does not look like a stalled broker.
+ */
 const SILENT_PINGS_MAX = 30;
 const SESSION_SECONDS = 7 * 86_400;
 /** An MQTT 5 broker sends this many messages without waiting for their acknowledgements. */
 const WINDOW = 20_000;
-/** TCP repeats an unanswered call ever more slowly. A new call finds a returning broker sooner. */
+/** The timeout for connecting is short, because TCP retries ever more slowly. A fresh attempt reaches a restarted broker sooner. */
 const RECONNECT_TIMEOUT_MS = 4000;
 
 export interface Client {
   readonly id: string;
-  /** A lasting session has QoS 1, and collects messages while the client is away. */
+  /** Whether the session is persistent. It then uses QoS 1, and the broker queues messages while the client is offline. */
   readonly isLasting: boolean;
   readonly backlog?: SlowBacklog;
 }
@@ -40,7 +45,7 @@ export interface Receiver {
   take(message: Message): void;
   /** Everything that the broker had at this time has arrived. */
   aliveAt(ms: number): void;
-  /** Resolves when all that was taken is on disk. Only then is it acknowledged. */
+  /** Resolves when all messages passed to `take` are on disk. Only then are they acknowledged. */
   settle(): Promise<void>;
 }
 
@@ -55,7 +60,7 @@ export interface Connection {
   close(): void;
 }
 
-/** Every broker accepts 23 letters and digits. */
+/** Builds a client id of at most 23 letters and digits, which every broker accepts. */
 export function clientIdOf(hex: string): string {
   return `vouchsafe${hex}`.slice(0, 23);
 }
@@ -94,9 +99,9 @@ interface Subscription extends BrokerAddress {
   readonly certificates: string[];
 }
 
-/** Some brokers close the connection if a filter is not allowed. */
+/** A reason to retry without the filter for birth certificates. Some brokers close the connection if a filter is not allowed. */
 const noCertificates = Symbol('no certificates');
-/** A broker that lacks a version of MQTT says so, or just closes the connection. */
+/** A reason to retry with MQTT 3.1.1. A broker that lacks a version of MQTT says so, or just closes the connection. */
 const otherVersion = Symbol('other version');
 
 class Attempt implements Connection {
@@ -178,7 +183,7 @@ class Attempt implements Connection {
     this.#state = 'subscribing';
     if (protocolVersion === 5) this.sessionSeconds = properties?.sessionExpiryInterval ?? SESSION_SECONDS;
     this.#receiver.loggedIn(sessionPresent);
-    // Queued messages carry the identifier of an earlier connection's subscription.
+    // A new subscription identifier lets us recognise queued messages, because they carry the identifier of an earlier connection.
     const mark = protocolVersion === 5 && properties?.subscriptionIdentifiersAvailable !== false ? randomInt(1, 2 ** 28) : undefined;
     this.#freshness.begin(Date.now(), sessionPresent, mark);
     if (!sessionPresent) this.#receiver.aliveAt(Date.now());
@@ -217,17 +222,21 @@ class Attempt implements Connection {
 
   #take({ topic, payload, length = 0, qos, dup, retain, properties }: IPublishPacket): void {
     const arrivalMs = Date.now();
-    // The answer to the subscription may wait behind a long backlog.
+    // Extend the timeout, because the response to the subscription may wait behind a long backlog.
     if (this.#state === 'subscribing') this.#timer.refresh();
     const isLate = this.#freshness.isLate(arrivalMs, qos, properties?.subscriptionIdentifier) || dup;
-    // A cut payload must never be read. Its stand-in is too large for every decoder.
+    // wire.ts truncates oversized packets.
+    // A truncated payload must never be parsed, so we substitute one that every decoder refuses as too large.
     const content = length >= PACKET_BYTES_MAX ? new Uint8Array(PACKET_BYTES_MAX) : (payload as Buffer);
-    // The library would keep messages with QoS 2, and no subscription asks for them or for topic aliases.
+    // Disconnect on QoS 2 or a topic alias. We asked for neither, and the library would keep messages with QoS 2 in memory.
     if (qos === 2 || topic === '') this.#end(lost());
     else if (this.#isWanted(topic)) this.#receiver.take({ topic, payload: content, arrivalMs, isRetained: retain, isLate });
   }
 
-  /** A lasting session keeps the subscriptions of the source's earlier addresses. */
+  /**
+   * Whether a topic matches the current filters.
+   * Others can arrive, because a persistent session keeps the subscriptions of the source's earlier addresses.
+   */
   #isWanted(topic: string): boolean {
     this.#hasCertificates ||= this.#address.certificates.length > 0 && topic.startsWith(CERTIFICATES_PREFIX);
     return this.#filters.some((filter) => matchesFilter(filter, topic));

@@ -1,4 +1,7 @@
-/** Shows what a broker sends. Its session is clean. */
+/**
+ * Lets the user browse the topics and live values of an MQTT broker, and preview how decoding rules would read its messages.
+ * It uses a clean (non-persistent) MQTT session, and stores no readings.
+ */
 import { randomBytes } from 'node:crypto';
 import { previewOf } from '../../../dataset/readings/messages/preview.ts';
 import { isSparkplug } from '../../../dataset/readings/messages/sparkplug.ts';
@@ -53,7 +56,10 @@ export async function explore(target: MachineTarget): Promise<Explorer> {
   };
 }
 
-/** A clean session ends the lasting one with the same id. So the chosen id itself is used only if the broker takes no other. */
+/**
+ * Subscribes without disturbing a source that records from the same broker. A clean session would end the source's persistent session if
+ * both had the same client id. We therefore add a suffix, and use the configured id itself only if the broker refuses that.
+ */
 async function subscribeBesideSource(target: MachineTarget, receiver: Receiver): Promise<Connection> {
   const { clientId } = target;
   const random = randomBytes(7).toString('hex');

@@ -1,4 +1,7 @@
-/** The errors of a connection to a broker. */
+/**
+ * Builds the errors that the user sees when a connection to an MQTT broker fails.
+ * Each error names the step that failed, such as `port` or `password`, and gives a remedy.
+ */
 import type { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { machineFailed } from '../machine-errors.ts';
@@ -42,7 +45,10 @@ export function loginRefused(): AppError {
   );
 }
 
-/** The codes below 128 are those of MQTT 3.1.1. Many brokers answer a wrong password with "not authorized". */
+/**
+ * Explains the code with which a broker refused the connection. The codes below 128 are those of MQTT 3.1.1.
+ * Many brokers answer a wrong password with "not authorized".
+ */
 export function connectionRefused(code: number, clientId: string): AppError {
   if ([4, 5, 0x86, 0x87, 0x8c].includes(code)) return loginRefused();
   if ([2, 0x85].includes(code))

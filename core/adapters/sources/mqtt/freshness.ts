@@ -1,6 +1,7 @@
 /**
- * Decides whether a message's arrival may stand for its time. MQTT does not say how long a message has waited.
- * A broker answers a ping after all that it has sent before. So what arrives after that answer was sent after the ping.
+ * Decides whether an MQTT message is fresh enough for its arrival time to serve as its timestamp. MQTT does not say how long a message has
+ * waited, so we use pings. A broker's response to a ping arrives after everything that it sent earlier. Any message that arrives after the
+ * response was therefore sent after the ping. A "round" is the time from a ping to its response.
  */
 
 import type { SlowBacklog } from './slow-backlog.ts';
@@ -35,7 +36,9 @@ export class Freshness {
     this.#slow?.begin(nowMs, isResumed && mark === undefined);
   }
 
-  /** Call it once for each message. `marks` are its subscription identifiers. */
+  /**
+   * Whether a message may have been queued or delayed. Call this exactly once for each message. `marks` are its subscription identifiers.
+   */
   isLate(nowMs: number, qos: number, marks: number | readonly number[] | undefined): boolean {
     const isMarked = this.#mark !== undefined && (typeof marks === 'object' ? marks.includes(this.#mark) : marks === this.#mark);
     // Messages with QoS 0 can overtake the backlog.
@@ -53,12 +56,12 @@ export class Freshness {
     this.#inRound = 0;
   }
 
-  /** Returns the time up to which everything has arrived, or undefined during a backlog. */
+  /** Records the response to a ping. Returns the time up to which all messages have arrived, or undefined during a backlog. */
   answered(): number | undefined {
     const sentMs = this.#pingsMs.shift();
     if (sentMs === undefined) return undefined;
     this.#provenMs = sentMs;
-    // A backlog fills the broker's window in every round.
+    // During a backlog, the broker sends as many messages as it may in every round. A much smaller round shows that the backlog has ended.
     if (this.#inRound < Math.max(WINDOW_MIN, this.#inLastRound / 2)) this.hasBacklog = false;
     this.#inLastRound = this.#inRound;
     this.#slow?.tick(sentMs);

@@ -1,4 +1,8 @@
-/** Brings a broker's messages into the journal, and records the time between connections. No value holds beyond a connection's end. */
+/**
+ * Decodes an MQTT broker's messages, and writes their readings in batches to the journal, the source's store of readings.
+ * The time between two connections is recorded as a gap.
+ * Some devices report only changes, so their last value is assumed to remain valid, but never beyond the end of a connection.
+ */
 
 import type { ChangeSink, Message } from '../../../dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../../dataset/readings/messages/decoder.ts';
@@ -20,7 +24,10 @@ export class Intake implements Receiver {
   readonly #decoder: MessageDecoder;
   readonly #holding = new ValueHolder();
   #open: { readonly batch: Batch; readonly sink: ChangeSink } | null = null;
-  /** After a failure it stays rejected until the connection ends, so nothing later is acknowledged either. */
+  /**
+   * Resolves when all batches so far are on disk.
+   * After a failure it stays rejected until the connection ends, so no later message is acknowledged either.
+   */
   #stored = Promise.resolve();
   /** The last time at which this connection was known to work. Null without a login. */
   #aliveMs: number | null = null;
@@ -64,12 +71,15 @@ export class Intake implements Receiver {
     await this.#stored;
   }
 
-  /** Returns the Sparkplug nodes and devices with picked values that lack a birth. */
+  /** Returns the Sparkplug nodes and devices whose birth message is missing, if the owner has selected any of their values. */
   takeUnborn(): string[] {
     return this.#sparkplug.takeUnborn().filter((name) => this.#picks.concern(name));
   }
 
-  /** Call it after each attempt to connect. Stores the rest, because a broker does not repeat messages with QoS 0. */
+  /**
+   * Call this when a connection has ended or an attempt has failed.
+   * It stores the remaining readings, because a broker does not repeat messages with QoS 0.
+   */
   async end(): Promise<void> {
     if (this.#aliveMs === null) return;
     try {

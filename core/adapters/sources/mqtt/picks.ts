@@ -1,4 +1,7 @@
-/** Lets only the picked series, and their problems, into a journal. Without any pick, everything is picked. */
+/**
+ * Filters the readings of an MQTT source by its *picks*, the series that the owner has selected for recording.
+ * Warnings about other series are dropped too. If there are no picks, everything passes.
+ */
 import type { ChangeSink } from '../../../dataset/readings/machine-readings.ts';
 import { startsOf } from '../../../dataset/readings/messages/values.ts';
 import type { About, SeriesName } from '../../../dataset/readings/readings.ts';
@@ -10,7 +13,7 @@ export class Picks {
   readonly #names: ReadonlySet<string>;
   /** The topics, devices and objects that contain a pick. */
   readonly #parents = new Set<string>();
-  /** The picks without list positions, and what these begin with before a space. */
+  /** `#plain` has the picks without list indexes such as `.0`. `#unlabelled` has each prefix of those names that ends before a space. */
   readonly #plain = new Set<string>();
   readonly #unlabelled = new Set<string>();
 
@@ -43,7 +46,10 @@ export class Picks {
     };
   }
 
-  /** Sensors that share a name get their labels after a space. A problem may have the labels while the pick has none, or the reverse. */
+  /**
+   * Whether `name` equals a pick, apart from list indexes and labels. Sensors with the same name are distinguished by labels after a space,
+   * and a warning may have the labels while the pick has none, or the reverse.
+   */
   #sharesName(name: string): boolean {
     const plain = name.replace(LIST_POSITION, '');
     return this.#unlabelled.has(plain) || startsOf(plain, / /g).some((start) => this.#plain.has(start));

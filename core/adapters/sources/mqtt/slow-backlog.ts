@@ -1,17 +1,21 @@
 /**
- * Notices a broker that sends its backlog slowly and without any mark, as AWS IoT does (docs/spec/machines.md).
- * Only the rate of messages with QoS 1 shows such a backlog. One object serves all connections of a source, to know their usual rate.
+ * Estimates whether an MQTT broker is still sending its backlog, the messages that it queued while we were offline. Their arrival time must
+ * not be used as their timestamp. Some brokers, such as AWS IoT, send the backlog slowly and do not mark it, so only the rate of messages
+ * with QoS 1 reveals it (docs/spec/machines.md). One object serves all connections of a source, so that it knows the usual rate.
  */
 
-/** All rates are messages a second. */
+/** The rate at which such a broker sends its backlog. All rates are in messages per second. */
 const BACKLOG_RATE = 10;
 const BACKLOG_RATE_MIN = 4;
 const BACKLOG_RATE_JITTER = 2;
-/** A slow broker never sends this many messages more in the first second than in the next. */
+/** If the first second brings over this many messages more than the next, the broker has sent its backlog at once. */
 const BURST = 15;
 /** When a backlog ends, the rate falls below this share of its mean. */
 const DROP = 0.7;
-/** Without any sign, a backlog lasts as long as the time offline, and at least this long. The longer time applies at its known rate. */
+/**
+ * If the rate shows no end, we assume that a backlog lasts as long as we were offline, and at least this long.
+ * The longer minimum applies if the mean rate comes near `BACKLOG_RATE` or exceeds it.
+ */
 const PATIENCE_MS = 10_000;
 const LONG_PATIENCE_MS = 30_000;
 const TICK_MS_MIN = 900;
@@ -51,7 +55,7 @@ export class SlowBacklog {
     this.#messages++;
   }
 
-  /** All that the broker had sent by `ms` has arrived. */
+  /** Samples the rate, and checks whether the backlog has ended. Call this when everything that the broker had sent by `ms` has arrived. */
   tick(ms: number): void {
     if (Math.abs(ms - (this.#ticks.at(-1) as Tick).ms) < TICK_MS_MIN) return;
     const tick = { ms, messages: this.#messages };
@@ -75,7 +79,8 @@ export class SlowBacklog {
     const rate = rateInLast(3);
     const patienceMs = rateOf(this.#first, now) < DROP * BACKLOG_RATE ? PATIENCE_MS : LONG_PATIENCE_MS;
     if (now.ms >= Math.max(this.#untilMs, this.#first.ms + patienceMs)) return true;
-    // At the backlog's own rate, live messages may be waiting behind it.
+    // A return to the usual rate ends the backlog, unless that rate is close to `BACKLOG_RATE`.
+    // In that case, live messages may still be queued behind the backlog.
     return rate < (this.#usualRate ?? 0) + BACKLOG_RATE_JITTER && Math.abs(rate - BACKLOG_RATE) > BACKLOG_RATE_JITTER;
   }
 }

@@ -1,4 +1,4 @@
-/** Opens the socket to a broker, and checks the broker's certificate before anything is written to it. */
+/** Opens a TCP, TLS or WebSocket connection to an MQTT broker. With TLS, the broker's certificate is checked before any data is sent. */
 import { once } from 'node:events';
 import { connect, isIP, isIPv4, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -109,7 +109,7 @@ function contextOf({ authority, identity }: MachineTarget): SecureContext {
 }
 
 function requireTrusted(socket: TLSSocket, address: BrokerAddress, { authority, fingerprint }: MachineTarget): void {
-  // After a fingerprint was confirmed, only the plant's own authority can vouch for another certificate.
+  // Once the user has confirmed a fingerprint, another certificate is accepted only if the plant's own certificate authority has issued it.
   if (socket.authorized && (fingerprint === undefined || authority !== undefined)) return;
   const certificate = socket.getPeerX509Certificate()?.raw;
   if (certificate !== undefined && certificateViewOf(certificate).fingerprint === fingerprint) return;

@@ -1,4 +1,7 @@
-/** Subscribes to an MQTT broker (docs/spec/machines.md). The library loads only in a source's process. */
+/**
+ * The kind of source that collects readings by subscribing to an MQTT broker (docs/spec/machines.md). This file validates the settings.
+ * It imports the rest on demand, so that the MQTT library loads only in the source's child process.
+ */
 import assert from 'node:assert/strict';
 import { say } from '../../../base/sentence.ts';
 import { isTopicFilter } from '../../../dataset/readings/messages/rules.ts';

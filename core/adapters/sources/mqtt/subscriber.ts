@@ -1,4 +1,7 @@
-/** Keeps a source connected to its broker (docs/spec/machines.md). */
+/**
+ * The main loop of an MQTT source, which records a broker's readings (docs/spec/machines.md).
+ * It subscribes, and reads until the connection is lost. It then reports the reason, pauses, and connects again.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { failedStep } from '../machine-errors.ts';
@@ -9,7 +12,10 @@ import { clientIdOf, subscribe } from './connection.ts';
 import { Intake } from './intake.ts';
 import { SlowBacklog } from './slow-backlog.ts';
 
-/** Devices send as soon as their broker is back, and a broker without a session keeps nothing for the source. */
+/**
+ * The longest pause while the broker is unreachable.
+ * It is short, because devices send as soon as the broker is back, and a broker that has lost our session queues nothing for us.
+ */
 const PAUSE_MS_MAX = 2000;
 const BIRTH_CHECK_MS = 1000;
 

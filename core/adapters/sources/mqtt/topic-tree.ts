@@ -1,6 +1,7 @@
 /**
- * The topics that a broker has sent, with their series and latest values. Its size is bounded.
- * The id of a series is its name, which a source's picks hold. The id of a topic is `#` and the topic.
+ * Builds the tree in which the user browses an MQTT broker and selects the series to record. A `Level` is one level of a topic, and a
+ * `Leaf` is a series decoded from that topic's messages, with its latest values. The tree's size is bounded.
+ * The id of a series is its name, which is also how a source stores the selection. The id of a topic is `#` followed by the topic.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { Message, Rule } from '../../../dataset/readings/machine-readings.ts';
@@ -14,7 +15,7 @@ import { NAME_LENGTH_MAX } from '../../journal/batch.ts';
 import { reasonText } from '../../journal/set-aside.ts';
 import { inflate } from './inflate.ts';
 
-/** The limit for series, too. */
+/** The maximum number of topics, and also of series. */
 export const TOPICS_MAX = 100_000;
 const LEVELS_MAX = 3 * TOPICS_MAX;
 const TOPIC_LENGTH_MAX = 500;
@@ -55,13 +56,13 @@ const notes = {
 };
 /** A Sparkplug device appears once, without the level that names the type of its messages. */
 const SPARKPLUG_TYPE = /^(?:\$sparkplug\/certificates\/)?(spBv1\.0\/[^/]+)\/[ND][A-Z]+(?=\/)/;
-/** A rule of the owner answers these. */
+/** The reasons for rejecting a value that the owner can resolve by adding a decoding rule. */
 const QUESTIONS: readonly SetAside[] = ['unclear-time', 'no-time', 'unclear-sensor', 'unclear-quality', 'long-list', 'no-rate'];
 const byName = new Intl.Collator('en', { numeric: true });
 
 export class TopicTree {
   readonly #decoder: MessageDecoder;
-  /** Asks no question about time, quality or lists. */
+  /** A second decoder with default rules for time, quality and lists. It reveals the values that the first decoder rejects as unclear. */
   readonly #lenient: MessageDecoder;
   readonly #top: Level = { id: '', name: '' };
   readonly #levels = new Map<string, Level>();
@@ -108,10 +109,10 @@ export class TopicTree {
       if (!needsRule) level.setAside = reason;
       needsRule ||= QUESTIONS.includes(reason);
     };
-    // A source takes no retained value without a time, but the user must see it to tick it.
+    // Treat every message as live. A source stores no retained value without a timestamp, but the user must see the value to select it.
     const fresh = { ...message, isRetained: false, isLate: false };
     this.#decoder.decode(fresh, { add, change: add, lose, setAside, doubt: setAside });
-    // The same goes for a value that needs a rule first. Sparkplug has no rules.
+    // Also show the values that need a rule before they can be stored. Rules do not apply to Sparkplug.
     if (!needsRule || isSparkplug(message.topic)) return;
     const addUntimed = (series: SeriesName, _ms: number, _ns: number, value: ReadingValue) => {
       if (shown.has(series.name)) return;
@@ -169,7 +170,7 @@ export class TopicTree {
     if (series.pick !== undefined && series.pick !== series.name) this.#dropLeaf(series.pick);
     const leaf = this.#leaves.get(series.name) ?? this.#newLeaf(level, series, kind);
     if (leaf === undefined) return;
-    // As in a journal, a series can get its first number and its unit late.
+    // A series may get its first number or its unit in a later message. A recording source allows that too.
     if (kind === 'number') leaf.kind = kind;
     leaf.unit ??= series.unit && structuredClone(series.unit.slice(0, 100));
     if (leaf.origin !== series.origin || leaf.kind !== kind || !isOneUnit(leaf.unit, series.unit)) {
@@ -177,7 +178,7 @@ export class TopicTree {
       leaf.value = null;
       return;
     }
-    // The copy lets go of the message's text, of which the value may be a slice.
+    // Copy the text, because a slice would keep the whole message in memory.
     leaf.value = typeof value === 'number' ? value : structuredClone(textOfReading(value).slice(0, LINE_MAX));
     leaf.atMs = (message.isRetained && ms === message.arrivalMs) || !Number.isSafeInteger(ms) ? null : ms;
     leaf.note = message.isRetained ? notes.retained : null;
@@ -187,7 +188,7 @@ export class TopicTree {
     leaf.recent.push(value);
   }
 
-  /** Several sensors share this name, so a tick on it would not say which one is meant. */
+  /** Removes a series whose name several sensors share, because selecting it would be ambiguous. */
   #dropLeaf(name: string): void {
     const leaf = this.#leaves.get(name);
     if (leaf === undefined) return;

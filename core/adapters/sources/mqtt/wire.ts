@@ -1,5 +1,6 @@
 /**
- * Stands between the socket and the MQTT library, which acknowledges each message at once and buffers packets of any size.
+ * A stream between the socket and the MQTT library that fixes two problems. The library acknowledges each message at once, so this stream
+ * delays its output until the messages are stored. The library also buffers packets of any size, so this stream truncates oversized ones.
  * Invariant: nothing that the library writes reaches the broker before all earlier messages are on disk.
  */
 import { Duplex } from 'node:stream';
@@ -42,7 +43,7 @@ export class Wire extends Duplex {
     done(error);
   }
 
-  /** All messages of one turn of the event loop share one fsync. */
+  /** Schedules one flush for this turn of the event loop, so that all its messages share one fsync. */
   #plan(): void {
     if (this.#isDue) return;
     this.#isDue = true;

@@ -1,4 +1,7 @@
-/** The address of an OPC UA server. This file loads no library, because the member's process checks addresses. */
+/**
+ * Parses and validates the address of an OPC UA server.
+ * This file does not import the OPC UA library, because it also runs in the member's main process, which does not load that library.
+ */
 
 import { say } from '../../../base/sentence.ts';
 import { addressInvalid } from '../source-kind.ts';

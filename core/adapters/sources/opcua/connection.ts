@@ -1,6 +1,7 @@
 /**
- * One session with an OPC UA server. It never reconnects: the caller connects again, which checks the server's certificate again.
- * The library gets its key and its trust list in memory. Without them, it would make a folder with an unencrypted key.
+ * Opens one session with an OPC UA server, and watches it with a heartbeat. The session never reconnects by itself: the caller connects
+ * again, which checks the server's certificate again. We pass the private key and the trust list to the OPC UA library in memory, because
+ * it would otherwise create a folder with an unencrypted key.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -36,7 +37,7 @@ const HEARTBEAT_MS = 5000;
 const CLOSE_MS = 2000;
 const MESSAGE_BYTES_MAX = 16 * 2 ** 20;
 
-// The library's messages can quote requests, and a request can contain the password.
+// Silence the library's log. Its messages can quote requests, and a request can contain the password.
 setLogLevel(LogLevel.Emergency);
 for (const setLogger of [setWarningLogger, setErrorLogger]) setLogger(() => undefined);
 
@@ -96,7 +97,9 @@ function clientOf(own: KeyPair, options: OPCUAClientOptions): OPCUAClient {
   });
 }
 
-/** The library's own store in memory would trust every certificate. */
+/**
+ * Returns a certificate manager that trusts only the given certificate. The library's own in-memory store would trust every certificate.
+ */
 function trustOnly(trusted: Buffer | undefined): NonNullable<OPCUAClientOptions['clientCertificateManager']> {
   const check = async (chain: Buffer | Buffer[]) =>
     trusted && leafOf(Buffer.concat([chain].flat()))?.raw.equals(trusted) ? StatusCodes.Good : StatusCodes.BadCertificateUntrusted;
@@ -147,7 +150,7 @@ function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection
     if (closed === undefined) lost.resolve(connectionLost());
     void close();
   };
-  // The request also keeps the session and the socket open.
+  // The heartbeat reads the server's state. This also keeps the session and the socket open.
   const state = { nodeId: `i=${VariableIds.Server_ServerStatus_State}`, attributeId: AttributeIds.Value };
   const heartbeat = setInterval(() => within(RESPONSE_TIMEOUT_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
   client.on('close', lose);

@@ -1,4 +1,7 @@
-/** Shows what an OPC UA server has. It reads values only when asked, so it leaves no subscription at the server. */
+/**
+ * Lets the user browse and search the variables of an OPC UA server, and see their live values, in order to choose which to record.
+ * It reads values only on request, so it creates no subscription at the server.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { AttributeIds, type DataValue, type NodeId, sameVariant } from 'node-opcua-client';
@@ -29,7 +32,7 @@ const WATCHED_MAX = 5000;
 const RECENT_MAX = 60;
 const SAMPLES_MAX = 10;
 const SAMPLE_MS = 600;
-/** Enough to see past a variable's standard properties. */
+/** How many children we fetch to find out whether a variable can be expanded. This is enough to get past its standard properties. */
 const PEEK_MAX = 20;
 const PLAUSIBLE_FROM_MS = Date.UTC(2000, 0);
 
@@ -49,7 +52,7 @@ export async function explore(target: MachineTarget): Promise<Explorer> {
   const connection = await connect(target);
   try {
     const explorer = new ServerExplorer(target, connection, await namespacesOf(connection.session));
-    // This tests the last step of connecting, the permission.
+    // Browse once, to check that this user has the permission.
     await explorer.browse(null, { limit: 0 });
     return explorer;
   } catch (error) {
@@ -65,7 +68,7 @@ class ServerExplorer implements Explorer {
   readonly #tree: Tree;
   readonly #mutex = createQueue();
   readonly #watched = new Map<string, Watched>();
-  /** The latest list, for its further pages. */
+  /** The folder that was listed last, cached for requests for further pages. */
   #listed: { readonly parent: string; readonly found: Found } | undefined;
   #searched: { readonly parent: string; readonly crawl: Crawl } | undefined;
   #loss: AppError | undefined;
@@ -94,7 +97,10 @@ class ServerExplorer implements Explorer {
     return this.#explained(async () => (await this.#read(ids)).map(({ live }) => live));
   }
 
-  /** A variable that was shown keeps the path at which the user saw it. */
+  /**
+   * Returns a pin for each variable: its id and browse path, by which a source finds it again.
+   * A variable that was shown keeps the path at which the user saw it.
+   */
   pin(ids: readonly string[]): Promise<Pin[]> {
     return this.#mutex(() =>
       this.#explained(async () => {
@@ -120,7 +126,7 @@ class ServerExplorer implements Explorer {
           say`Browse the server, and choose at least one value.`,
         );
       const { variable, samples } = watched;
-      // Only a change shows a time that is frozen or behind.
+      // Try to get a second value, because only a change reveals a timestamp that is frozen or behind.
       for (let reads = 0; reads < 2 && samples.length < 2; reads++) {
         await delay(SAMPLE_MS);
         await this.#read([id]);
@@ -207,7 +213,7 @@ class ServerExplorer implements Explorer {
     return ids.map((id) => views.get(id) ?? { live: noValue(id, say`This is not a single number or text that this user may read.`) });
   }
 
-  /** Forgets the variable that nobody has asked for the longest. */
+  /** Caches a variable, and evicts the least recently used one if the cache is full. */
   #remember(id: string, watched: Watched): void {
     this.#watched.delete(id);
     this.#watched.set(id, watched);

@@ -1,4 +1,7 @@
-/** Explains the library's errors. It reports most of them only as text, which may quote the server, so only known codes are passed on. */
+/**
+ * Turns the errors of the OPC UA library into errors that tell the user what to do. The library reports most failures only as text.
+ * That text may quote the server, so we pass on only known status codes.
+ */
 
 import { StatusCodes } from 'node-opcua-client';
 import { type AppError, isAppError } from '../../../base/app-error.ts';

@@ -1,6 +1,8 @@
 /**
- * Brings the ticked variables of one OPC UA session into the journal: changes from subscriptions, and gaps from the history.
- * A gap lies between a variable's last stored reading and its first one after a break, so no clock of this computer decides it.
+ * Records the variables that the owner has selected ("ticked") during one OPC UA session. Live changes come from subscriptions, and go into
+ * the journal, the source's store of readings. Each variable's *mark* lists its gaps, which are filled from the server's history.
+ * A gap lies between a variable's last stored reading and its first one after an interruption, so it does not depend on this computer's
+ * clock.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { AttributeIds, type ClientSession, type DataValue } from 'node-opcua-client';
@@ -29,7 +31,10 @@ const CHECKED_AT_ONCE = 200;
 const SEMANTICS_CHANGED = 0x4000;
 
 interface Live extends Followed, Ticked {
-  /** `broken`: readings may be missing since the last one. `new` is also broken, and has had no value in this subscription. */
+  /**
+   * `whole`: nothing was missed since the last reading. `broken`: readings may have been missed.
+   * `new`: like `broken`, and this subscription has not delivered a value yet.
+   */
   state: 'new' | 'broken' | 'whole';
   arrivalMs: number;
 }
@@ -45,9 +50,9 @@ export class Follower {
   readonly #followed = new Map<Tick, Live>();
   /** The statuses of the variables that the server has refused to report. */
   readonly #statuses = new Map<Tick, string>();
-  /** Set if the user wants the past of a new variable that has none. It shows for as long as this connection lasts. */
+  /** The error to show if the user wants past readings of a new variable that has no history. It is shown until this connection ends. */
   #noPast: AppError | null = null;
-  /** The displaced variables that the journal already knows of. */
+  /** The variables that cannot be found at their saved path, and for which the journal already has a warning. */
   #displaced = new Set<Tick>();
   #retryAfterMs = 0;
   #provedMs = 0;
@@ -73,7 +78,8 @@ export class Follower {
     this.#offlineSinceMs = offlineSinceMs;
     const found = await this.#findMissing();
     this.#report();
-    // A live reading lets a feed close the period in which the break began, so the history comes first.
+    // Read the history before subscribing.
+    // A live reading would let a feed close the period in which the interruption began, before its gap is filled.
     for (const { mark, hasHistory } of found) if (hasHistory && !mark.time?.fault) missUntil(mark, nsOf({ ms: Date.now(), ns: 0 }));
     await this.#skipHistoryAhead(found.filter(({ mark }) => mark.gaps.length > 0));
     const untilMs = performance.now() + CATCH_UP_MS;
@@ -82,7 +88,7 @@ export class Follower {
     return Promise.race([this.#receive(), this.#fillGaps(), this.#checkPaths()]);
   }
 
-  /** Stores how long the last values are known to have held. */
+  /** Stops recording, and stores until when the last values were known to be valid. */
   async end(): Promise<void> {
     this.#isOver = true;
     const batch = this.#context.journal.batch();
@@ -109,7 +115,10 @@ export class Follower {
     }
   }
 
-  /** A server may renumber its nodes without ending the session. A new connection then finds them. */
+  /**
+   * Checks regularly that the variables are still at their paths, because a server may renumber its nodes during a session.
+   * If one has moved, we end the connection, and the next one finds the variables again.
+   */
   async #checkPaths(): Promise<never> {
     for (let waiting: Live[] = []; ; ) {
       await delay(CHECK_MS);
@@ -120,7 +129,10 @@ export class Follower {
     }
   }
 
-  /** The past of a clock that is ahead looks right, so the present value must show the fault first. */
+  /**
+   * Drops the gaps of variables whose clock is ahead.
+   * Their historical timestamps would look plausible, so only the current value reveals the fault.
+   */
   async #skipHistoryAhead(variables: readonly Live[]): Promise<void> {
     const wanted = variables.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value }));
     const values = await readAll(this.#session, wanted);
@@ -143,7 +155,7 @@ export class Follower {
     this.#statuses.clear();
     return variables.map((variable) => {
       const mark = this.#marks.of(variable);
-      // A history is ordered by source times.
+      // The history is usable only if the variable uses source timestamps, because the server orders it by them.
       const hasHistory = variable.hasHistory && usesSourceTime(variable.time);
       if (hasHistory && historyFromMs !== undefined) wantPast(mark, nsOf({ ms: historyFromMs, ns: 0 }));
       if (!variable.hasHistory && historyFromMs !== undefined && mark.known === null) this.#noPast ??= noHistory(mark.name);
@@ -196,7 +208,7 @@ export class Follower {
         batch.gap({ fromMs: Math.min(Math.max(variable.arrivalMs, sinceMs), arrivalMs), toMs: arrivalMs, reason: 'overflow', series });
         if (!variable.hasHistory) batch.doubt('overflow', { series, example: exampleOf(dataValue, arrivalMs) });
       }
-      // The history has the same wrong times, so it cannot fill this break.
+      // If the variable's timestamps were wrong, its history has the same wrong times, and cannot fill this gap.
       const hadWrongTime = variable.mark.time?.fault !== undefined;
       const ns = take(sink, change);
       variable.arrivalMs = arrivalMs;
@@ -244,7 +256,10 @@ export class Follower {
   }
 }
 
-/** Returns the time of the reading, or null if there is none. */
+/**
+ * Checks a changed value, and passes it to `sink` as a reading or as rejected.
+ * Returns the reading's time, or null if there is no valid reading.
+ */
 function take(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }: Change<Live>): bigint | null {
   const { series, mark, time, state, isRenamed, path } = item;
   const about = () => ({ series: series.name, example: exampleOf(dataValue, arrivalMs) });

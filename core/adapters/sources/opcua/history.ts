@@ -1,6 +1,7 @@
 /**
- * Fills the gaps of variables from the server's history, page by page.
- * All variables advance together, an hour at a time. Otherwise a feed would close a period that has only some of its series.
+ * Fetches missed readings from an OPC UA server's history, page by page, and stores them in the source's journal.
+ * Each variable's `mark` lists its gaps, the time ranges that are still missing. All variables advance together, an hour at a time.
+ * Otherwise a feed, which sends the readings period by period, would close a period that has only some of its series.
  */
 import {
   type ClientSession,
@@ -54,7 +55,7 @@ export class History {
     return this.#refused.values().next().value ?? null;
   }
 
-  /** Returns when no gap is due, or when `isOver`. @throws AppError of the journal */
+  /** Fills gaps until none is due, or until `isOver` returns true. @throws AppError of the journal */
   async fill(followed: ReadonlyMap<unknown, Followed>, isOver: () => boolean): Promise<void> {
     while (!isOver()) {
       const due = [...followed.values()].flatMap((variable) => {
@@ -90,7 +91,10 @@ export class History {
     if (!isOpen()) variable.mark.gaps = variable.mark.gaps.filter((each) => each !== gap);
   }
 
-  /** Some servers cut an answer short without a continuation point. So only a read that brings nothing new ends a stretch. */
+  /**
+   * Reads the next part of a gap.
+   * Some servers truncate a response without a continuation point, so a time range counts as complete only when a read returns nothing new.
+   */
   async #step(variable: Followed, gap: Gap, horizonNs: bigint): Promise<void> {
     const { afterNs, beforeNs } = gap;
     const endNs = earlier(horizonNs + 1n, beforeNs);

@@ -1,6 +1,7 @@
 /**
- * Remembers which stretches of each variable are missing from the journal. All times are the machine's, in nanoseconds.
- * Invariant: `known` and `gaps` change only after the readings are on disk. After an old or lost file, some are read twice.
+ * Remembers the progress of an OPC UA source in an encrypted file. Each variable has a *mark*, which says what time range has been
+ * recorded, and which gaps are still missing from the journal, the source's store of readings. All times are the machine's, in nanoseconds.
+ * Invariant: `known` and `gaps` change only after the readings are on disk. If the file is outdated or lost, some readings are read twice.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -15,13 +16,13 @@ import type { Moment, Variable } from './variables.ts';
 const GAPS_MAX = 16;
 const SAVE_MS = 5000;
 
-/** Both ends are exclusive. */
+/** A time range whose readings may be missing. Both ends are exclusive. */
 export interface Gap {
   afterNs: bigint;
   beforeNs: bigint;
 }
 
-/** A variable's latest live value, also if it was set aside. */
+/** A variable's latest live value and its time, even if the value was rejected. It is used to detect wrong timestamps. */
 export interface TimeState {
   readonly atNs: bigint;
   /** A number, or the hash of another value. */
@@ -71,7 +72,7 @@ export class Marks {
     return this.#marks.get(origin)?.name;
   }
 
-  /** Forgets all other variables. */
+  /** Deletes the marks of all variables that are not in `origins`. */
   retain(origins: ReadonlySet<string>): void {
     for (const origin of this.#marks.keys()) if (!origins.has(origin)) this.#marks.delete(origin);
   }
@@ -110,5 +111,7 @@ export function reach(mark: Mark, ns: bigint): void {
   if (ns > mark.known.lastNs) mark.known.lastNs = ns;
 }
 
-/** A reading from a wrong clock is set aside, and must not move a mark. The bounds are those of the journal. */
+/**
+ * Whether a timestamp is within the bounds that the journal accepts. A reading from a wrong clock is rejected, and must not advance a mark.
+ */
 export const isPlausible = ({ ms }: Moment) => ms >= Date.UTC(1971, 0) && ms <= Date.now() + 5 * 60_000;

@@ -1,4 +1,7 @@
-/** Makes the certificate by which OPC UA servers know this home. The key stays in memory, and the member seals it. */
+/**
+ * Creates the self-signed client certificate with which Vouchsafe identifies itself to OPC UA servers.
+ * The private key is not written to disk here. The member's program stores it encrypted.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -6,7 +9,7 @@ import { crypto_utils } from 'node-opcua-client';
 import type { KeyPair } from '../source-kind.ts';
 
 const DAY_MS = 86_400_000;
-/** A new certificate would need the trust of every server's administrator again. */
+/** The certificate is valid for long, because every server's administrator would have to trust a new one again. */
 const VALID_DAYS = 20 * 365;
 
 export async function makeOwnCertificate(): Promise<KeyPair> {
@@ -18,7 +21,7 @@ export async function makeOwnCertificate(): Promise<KeyPair> {
     subject: `/CN=Vouchsafe ${id}/O=Vouchsafe`,
     applicationUri: `urn:vouchsafe:${id}`,
     dns: [hostname().replace(/[^\w.-]/g, '-')],
-    // A machine's clock may be slow, or set to local time.
+    // Backdate the certificate, because a machine's clock may be slow, or set to local time.
     notBefore: new Date(Date.now() - 7 * DAY_MS),
     validity: VALID_DAYS,
     purpose: crypto_utils.CertificatePurpose.ForApplication,

@@ -1,4 +1,7 @@
-/** Finds variables by their browse paths, because a server may give a node's id to another variable (docs/spec/opcua.md). */
+/**
+ * Finds the variables of an OPC UA server by their browse paths, the names that lead to them from the folder `Objects`.
+ * A node's id alone is not reliable, because a server may give it to another variable (docs/spec/opcua.md).
+ */
 
 import { type ClientSession, coerceNodeId, NodeId } from 'node-opcua-client';
 import type { Pin } from '../pins.ts';
@@ -40,7 +43,10 @@ async function walk(session: ClientSession, isWanted: (place: Place) => boolean,
   return variables;
 }
 
-/** Returns a function that gives the variables at one of these paths. It takes names with dots between them, as in a series. */
+/**
+ * Searches the server for the given paths, and returns a function that gives the variables at one of them.
+ * The paths are written with dots, like the names of series.
+ */
 export async function findPaths(session: ClientSession, dotted: readonly string[]): Promise<(dotted: string) => Place[]> {
   const prefixes = new Set(dotted.flatMap((each) => each.split('.').map((_, index, names) => names.slice(0, index + 1).join('.'))));
   const places = dotted.length === 0 ? [] : await walk(session, ({ path }) => prefixes.has(path.join('.')));
@@ -52,7 +58,7 @@ export function placesAt(places: readonly Place[], path: Path): Place[] {
   return places.filter((place) => keyOf(place.path) === keyOf(path));
 }
 
-/** Notes where each variable is now. */
+/** Returns a pin for each variable: its current id and path, and whether that path leads to this variable alone. */
 export async function pinsOf(session: ClientSession, variables: readonly Variable[]): Promise<Pin[]> {
   const unrooted = variables.filter((variable) => !variable.isRooted && isNumbered(variable));
   const searched = await searchPaths(session, new Set(unrooted.map(({ id }) => id)));
@@ -65,7 +71,7 @@ export async function pinsOf(session: ClientSession, variables: readonly Variabl
   });
 }
 
-/** A server need not name a node's parents. Only a search from the top then shows the path. */
+/** Finds the paths of nodes by searching from the top. This is necessary if a server does not report a node's parents. */
 async function searchPaths(session: ClientSession, ids: ReadonlySet<string>): Promise<Map<string, Path>> {
   const paths = new Map<string, Path>();
   const seen = new Set(['i=2253']);

@@ -1,4 +1,7 @@
-/** Shows what a choice of time makes of a variable's recent values. */
+/**
+ * Previews how an OPC UA variable would be recorded. The user chooses which timestamp to use: the source's, the server's or the arrival
+ * time. For each recent value, the preview shows the resulting reading, or why the value would be rejected ("set aside").
+ */
 
 import type { DataValue } from 'node-opcua-client';
 import { visibleLine } from '../../../base/visible-text.ts';

@@ -1,4 +1,7 @@
-/** What the values that a server has queued for one variable say about losses and about their age. */
+/**
+ * An OPC UA server queues each variable's values until it sends the next notification.
+ * The functions here examine one such batch of values, to estimate whether the queue has overflowed, and how long each value has waited.
+ */
 
 import type { DataValue } from 'node-opcua-client';
 import { momentOf, serverMomentOf } from './variables.ts';
@@ -6,7 +9,7 @@ import { momentOf, serverMomentOf } from './variables.ts';
 /** This bit of a status says that the server's queue has dropped earlier values. */
 const OVERFLOW = 0x80;
 
-/** What the server has granted for one variable. */
+/** The queue size and the sampling interval that the server has granted for one variable. */
 export interface Grant {
   readonly queue: number;
   readonly sampleMs: number;

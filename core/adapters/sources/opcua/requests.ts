@@ -1,4 +1,4 @@
-/** Sends requests to an OPC UA server, in portions that the server accepts. */
+/** Sends requests to an OPC UA server. A long list of items is split into portions that the server accepts. */
 
 import {
   type ClientSession,
@@ -17,7 +17,10 @@ interface Transacting {
   performMessageTransaction(request: Request, then: (error: Error | null, response: unknown) => void): void;
 }
 
-/** The session's own methods load all of a server's type dictionaries when they meet a structure. This sends only the request. */
+/**
+ * Sends one request, and returns the response.
+ * We bypass the session's own methods, because they load all of a server's type dictionaries when they meet a structured value.
+ */
 export function ask<Response>(session: ClientSession, request: Request): Promise<Response> {
   return new Promise((resolve, reject) =>
     (session as unknown as Transacting).performMessageTransaction(request, (error, response) =>

@@ -20,7 +20,7 @@ const current = [SecurityPolicy.Aes256_Sha256_RsaPss, SecurityPolicy.Aes128_Sha2
 const withdrawn = [SecurityPolicy.Basic256, SecurityPolicy.Basic128Rsa15];
 
 type Security = readonly [MessageSecurityMode, SecurityPolicy];
-/** Both lists have the best first. */
+/** The strong and the weak security settings, each in order of preference. */
 const strong = current.map((policy): Security => [SignAndEncrypt, policy]);
 const weak = [
   ...withdrawn.map((policy): Security => [SignAndEncrypt, policy]),
@@ -65,7 +65,7 @@ export function chooseEndpoint(
     );
   const chosen = allowed.find((endpoint) => endpoint.userIdentityTokens?.some((token) => token.tokenType === login));
   if (chosen !== undefined) return chosen;
-  // The certificate comes first, so that nobody is asked for a password by an unknown server.
+  // Check the certificate before reporting that a login is needed, so that the user is never asked for a password for an untrusted server.
   trustedCertificate(allowed[0] as EndpointDescription, target, login);
   throw machineFailed(
     'password',
@@ -91,7 +91,9 @@ export function trustedCertificate(endpoint: EndpointDescription, target: Machin
   throw certificateUnconfirmed(certificate.raw, target.fingerprint);
 }
 
-/** A server may send its issuers' certificates after its own. */
+/**
+ * Returns the server's own certificate from a chain, in which its issuers' certificates may follow. Returns undefined if it is unreadable.
+ */
 export function leafOf(chain: Buffer): X509Certificate | undefined {
   try {
     return new X509Certificate(crypto_utils.split_der(chain)[0] as Buffer);

@@ -1,4 +1,7 @@
-/** The source that reads an OPC UA server (docs/spec/opcua.md). The library loads only in a source's process. */
+/**
+ * The kind of source that collects readings from an OPC UA server (docs/spec/opcua.md). This file validates the settings, in which `picks`
+ * are the variables to record. It imports the rest on demand, so that the OPC UA library loads only in the source's child process.
+ */
 
 import { say } from '../../../base/sentence.ts';
 import { choiceInvalid, type SourceKind } from '../source-kind.ts';

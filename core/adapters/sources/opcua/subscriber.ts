@@ -1,4 +1,8 @@
-/** Runs an OPC UA source: connects for as long as the process lives, and follows the ticked variables (docs/spec/opcua.md). */
+/**
+ * The main loop of an OPC UA source (docs/spec/opcua.md). It connects to the server, and lets a `Follower` record the variables that the
+ * owner has selected (`Ticks`). After any failure, it reports the error, pauses, and connects again. `Marks` remembers across connections
+ * which readings are still missing.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../base/app-error.ts';

@@ -1,6 +1,7 @@
 /**
- * The subscriptions of one OPC UA session. The library's own class asks for more while earlier values still wait for the disk.
- * Here only a few requests are open until the caller asks again, so values wait in the server's bounded queues, and memory stays flat.
+ * Subscribes to variables in one OPC UA session, and returns their changes with back-pressure. We avoid the library's subscription class,
+ * because it requests more values while earlier ones still wait for the disk. This class sends only a few publish requests for each call of
+ * `next`, so values wait in the server's bounded queues, and our memory use stays flat.
  */
 import {
   AttributeIds,
@@ -39,7 +40,9 @@ export interface Change<Item> {
   readonly item: Item;
   readonly dataValue: DataValue;
   readonly isAfterOverflow: boolean;
-  /** By this computer's clock, the value arose after `sinceMs`. `arrivalMs` leaves out its wait in the server's queue. */
+  /**
+   * By this computer's clock, the value was produced after `sinceMs`. `arrivalMs` is its arrival time minus its wait in the server's queue.
+   */
   readonly sinceMs: number;
   readonly arrivalMs: number;
 }
@@ -65,7 +68,7 @@ interface Subscription {
   items: number;
   /** The number of the next message with values. */
   next: number | null;
-  /** All its values from before this time of this computer have been handed out. */
+  /** All of this subscription's values from before this time, by this computer's clock, have been returned to the caller. */
   completeMs: number;
 }
 
@@ -93,12 +96,13 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
   async add(items: readonly Item[]): Promise<Map<Item, string>> {
     const isFirst = this.#subscriptions.length === 0;
     const refused = await this.#spread(items);
-    // A message is due when the smallest queue is half full. Some servers report changes faster than they claim to sample.
+    // Choose the publishing interval so that the smallest queue gets only half full.
+    // We assume the requested sampling rate, because some servers report changes faster than they claim to sample.
     const fillsMs = [...this.#items.values()].map(({ queue }) => (queue * SAMPLE_MS) / 2);
     const neededMs = Math.max(PUBLISH_MS_MIN, Math.min(...fillsMs));
     if (neededMs >= this.#publishMs) return refused;
     if (!isFirst) throw connectionLost();
-    // Some servers ignore a request to modify a subscription.
+    // To shorten the interval, delete and recreate the subscriptions, because some servers ignore a request to modify one.
     const subscriptionIds = this.#subscriptions.splice(0).map(({ id }) => id);
     for (const id of subscriptionIds) this.#deleted.add(id);
     await ask(this.#session, new DeleteSubscriptionsRequest({ subscriptionIds }));
@@ -107,7 +111,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
     return this.#spread(items);
   }
 
-  /** Says what the server has granted. */
+  /** Describes for the user which sampling intervals, queue sizes and publishing intervals the server has granted. */
   facts(): LocalizedText[] {
     const groups = Map.groupBy(this.#items.values(), (each) => [each.sampleMs, each.queue, each.subscription.publishMs].join());
     return [...groups.values()].slice(0, 10).map((group) => {
@@ -148,7 +152,8 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
    */
   async next(): Promise<{ readonly changes: readonly Change<Item>[]; readonly completeMs: number }> {
     do {
-      // A small queue must be emptied also while this process waits for the disk.
+      // With a short publishing interval, keep several requests open, so that the server can empty small queues while this process waits
+      // for the disk.
       const shortestMs = Math.max(this.#publishMs, Math.min(...this.#subscriptions.map(({ publishMs }) => publishMs)));
       const wanted = Math.min(Math.ceil(PUBLISH_MS / shortestMs), this.#requestsMax);
       while (this.#requests.size < wanted) this.#request();

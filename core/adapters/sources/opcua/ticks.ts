@@ -1,6 +1,8 @@
 /**
- * Decides which node each ticked variable is now, and which series it feeds (docs/spec/opcua.md).
- * Invariant: a node is returned only if it has the path at which it was ticked.
+ * Finds the variables that the owner has selected ("ticked") on an OPC UA server, and names the series that stores each one
+ * (docs/spec/opcua.md). A server may give a node's id to another variable, so the id in the settings (the *pick*) is not enough.
+ * Each `Tick` therefore has a *pin*, which records the variable's browse path, its last known node and its series.
+ * Invariant: a node is returned only if it has the path at which it was selected.
  */
 import { hash } from 'node:crypto';
 import type { ClientSession } from 'node-opcua-client';
@@ -16,18 +18,18 @@ import { describe, serverTimeOf, type Variable } from './variables.ts';
 const PATH_ORIGIN = 'path:';
 
 export interface Tick {
-  /** The pick in the settings with which this process began. Rules name it. */
+  /** The variable's entry in the settings with which this process started. The owner's rules refer to this entry. */
   readonly pick: string;
-  /** The same with the namespace's number, as in `ns=2;s=X`. */
+  /** The same id, written with the namespace's number instead of its URI, as in `ns=2;s=X`. */
   numbered?: string | undefined;
-  /** The path is empty until it is known. */
+  /** Where the variable was last found. The pin's path is empty until it is known. */
   pin: Pin;
 }
 
 export interface Ticked extends Variable {
   readonly tick: Tick;
   readonly time: string | undefined;
-  /** The series has no pinned path, and its variable has another name now. */
+  /** Whether the variable's name has changed, and its series is continued anyway. This happens only if no path was pinned. */
   readonly isRenamed: boolean;
 }
 
@@ -37,7 +39,10 @@ const spellingsOf = ({ pick, numbered = pick }: Tick) => [pick, numbered];
 const isNew = ({ path, series }: Pin) => path.length === 0 && series === undefined;
 const dottedOf = ({ id, path, series }: Pin) => path.join('.') || (series?.name ?? '').replace(` ${digestOf(id)}`, '');
 export const nameOf = (pin: Pin) => pin.series?.name ?? visibleLine(dottedOf(pin) || pin.id).slice(-300);
-/** A variable whose id belongs to another is listed by its name, so that the other does not look ticked. */
+/**
+ * Returns a pin's entry for the settings.
+ * If its id now belongs to another variable, we use its name, so that the other variable does not appear selected.
+ */
 const pickOf = (pin: Pin) => (pin.isDisplaced ? nameOf(pin) : pin.id);
 
 function fits(pin: Pin, { path, series }: Variable): boolean {
@@ -57,7 +62,7 @@ export class Ticks {
     this.#marks = marks;
     const pins = new Map(machine.pins?.map((pin) => [pickOf(pin), pin]));
     const origins = new Set(machine.pins?.map(({ series }) => series?.origin));
-    // A source without pins knows its paths from the names of its series.
+    // Builds a pin for a pick that has none. If the variable was recorded before, the name of its series supplies the path.
     const unpinned = (id: string): Pin => {
       const name = origins.has(id) ? undefined : marks.nameOf(id);
       return { id, path: [], isUnique: name !== undefined && !name.endsWith(digestOf(id)), ...(name && { series: { name, origin: id } }) };
@@ -65,7 +70,10 @@ export class Ticks {
     this.all = new Set(machine.picks.map((pick) => ({ pick, pin: pins.get(pick) ?? unpinned(pick) })));
   }
 
-  /** Returns those of `wanted` that the server has. All other ticks are being followed. */
+  /**
+   * Looks up `wanted` on the server, updates their pins, and returns the variables that were found.
+   * All other ticks must already be subscribed.
+   */
   async find(session: ClientSession, wanted: readonly Tick[]): Promise<Ticked[]> {
     const { found, occupied, renamed } = await this.#locate(session, wanted);
     const unpinned = [...found].filter(([tick]) => tick.pin.path.length === 0 && !renamed.has(tick)).map(([, variable]) => variable);
@@ -120,7 +128,10 @@ export class Ticks {
     return { found, occupied, renamed };
   }
 
-  /** Gives each newly found variable its series. It continues the series of its path, also from another node. */
+  /**
+   * Assigns a series to each newly found variable.
+   * If a series exists for the same path, the variable continues it, even if the node differs.
+   */
   #name(found: Map<Tick, Variable>, nowMs: number): void {
     const journal = this.#context.journal.batch();
     const named = [...this.all].filter(({ pin }) => pin.series !== undefined);
@@ -157,7 +168,10 @@ export class Ticks {
     }
   }
 
-  /** The member seals the pins with the source, so a backup has them. Picks and rules follow their variables. */
+  /**
+   * Sends the pins to the member's program, which stores them encrypted in the source's settings, so backups include them.
+   * Picks and rules are updated to the variables' current ids.
+   */
   #remember(): void {
     const byPick = new Map([...this.all].flatMap((tick) => spellingsOf(tick).map((pick) => [pick, tick.pin] as const)));
     const pins = [...this.all].map(({ pin }) => pin);

@@ -1,4 +1,7 @@
-/** Chooses the time of an OPC UA value, and notices a wrong clock (docs/spec/opcua.md). */
+/**
+ * Selects the timestamp with which an OPC UA value is recorded: the source's, the server's or the arrival time, as the owner has chosen.
+ * It also detects a machine clock that is frozen, ahead or behind (docs/spec/opcua.md).
+ */
 
 import { hash } from 'node:crypto';
 import type { DataValue } from 'node-opcua-client';
@@ -10,7 +13,7 @@ import { type Moment, momentOf, type Reading, serverMomentOf, valueIn } from './
 const AHEAD_MS_MAX = 60_000;
 const BEHIND_MS_MAX = 5 * 60_000;
 
-/** By this computer's clock. */
+/** When a value arrived, by this computer's clock. */
 export interface Arrival {
   readonly arrivalMs: number;
   /** The value arose after this time. Null for a first value, which may be of any age. */
@@ -44,7 +47,7 @@ export function checkTime(last: TimeState | undefined, choice: string | undefine
   return reading.ms < sinceMs - BEHIND_MS_MAX ? { ...state, fault: 'time-behind' } : state;
 }
 
-/** Shows a value as the server sent it, under the names by which the owner chooses a time. */
+/** Formats a value with its status and all three times as JSON, so that the owner can see which time to choose. */
 export function exampleOf(dataValue: DataValue, arrivalMs: number): string {
   return JSON.stringify({
     value: String(textOfValue(dataValue)).slice(0, 40),

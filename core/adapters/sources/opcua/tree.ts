@@ -61,7 +61,7 @@ export async function childrenOf(tree: Tree, parents: readonly NodeId[], max: nu
   });
   const all: Children[] = [];
   for (const page of firstPages) all.push(await follow(tree, page, max));
-  // A small server can continue only a few lists at a time.
+  // A small server can page through only a few lists at a time, so repeat the refused lists one by one.
   for (const [index, { refusal }] of all.entries())
     if (refusal === StatusCodes.BadNoContinuationPoints.name && parents.length > 1)
       all.splice(index, 1, ...(await childrenOf(tree, parents.slice(index, index + 1), max)));
@@ -88,7 +88,10 @@ async function follow({ session, namespaces }: Tree, first: BrowseResult, max: n
   }
 }
 
-/** Leaves out the nodes of other servers, and standard properties such as a variable's range. */
+/**
+ * Converts a browse result to a tree node.
+ * Returns null for a node of another server, and for a standard property such as a variable's range.
+ */
 function nodeIn(reference: ReferenceDescription, namespaces: readonly string[]): TreeNode | null {
   const { nodeId, referenceTypeId, browseName, displayName, nodeClass } = reference;
   const isStandardProperty = referenceTypeId.namespace === 0 && referenceTypeId.value === HAS_PROPERTY && browseName.namespaceIndex === 0;
@@ -101,7 +104,7 @@ function nodeIn(reference: ReferenceDescription, namespaces: readonly string[]):
 /** Collects the variables below a node, nearest first, and names each by its path. It leaves out the server's own diagnostics. */
 export class Crawl {
   readonly variables: TreeNode[] = [];
-  /** Whether a limit or the server has kept a part back. */
+  /** Whether part of the tree was skipped, because of a limit or because the server refused to list it. */
   hasSkipped = false;
   readonly #tree: Tree;
   readonly #max: number;
@@ -118,7 +121,7 @@ export class Crawl {
     return this.#waiting.length === 0;
   }
 
-  /** Goes on for about this long. */
+  /** Continues the crawl for about `ms` milliseconds. */
   async advance(ms: number): Promise<void> {
     for (const endMs = performance.now() + ms; !this.hasEnded && performance.now() < endMs; ) {
       const parents = this.#waiting.slice(0, NODES_AT_ONCE);

@@ -1,4 +1,8 @@
-/** What an OPC UA variable and its values mean as a series and its readings (docs/spec/opcua.md). */
+/**
+ * Translates OPC UA data into Vouchsafe's terms (docs/spec/opcua.md).
+ * A variable becomes a series, with a name from its browse path, a unit, and a kind (number or text).
+ * Each of its values becomes a reading with a timestamp. The file also converts between OPC UA node ids and the ids that we store.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -26,7 +30,7 @@ import { ask, inPortions, readAll } from './requests.ts';
 
 export interface Variable {
   readonly id: string;
-  /** Valid in this session only. */
+  /** The library's id of the node, which is valid only in this session. */
   readonly node: NodeId;
   /** The browse names down to the variable. They begin at `Objects` if it `isRooted`. */
   readonly path: readonly string[];
@@ -57,7 +61,7 @@ const OBJECTS = 85;
 const ANY_TYPE = 24;
 const MAY_READ = 1;
 const MAY_READ_HISTORY = 4;
-/** Boolean to Double, and Number, Integer, UInteger and Enumeration. */
+/** The ids of the OPC UA data types that we store as numbers: Boolean to Double, and Number, Integer, UInteger and Enumeration. */
 const numberTypes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 26, 27, 28, 29];
 const textTypes = [DataType.String, DataType.LocalizedText];
 
@@ -69,7 +73,7 @@ export async function namespacesOf(session: ClientSession): Promise<string[]> {
   return found.value.value.map(String);
 }
 
-/** Returns 0 if the server does not tell its time. */
+/** Returns the server's current time in Unix milliseconds, or 0 if the server does not report it. */
 export async function serverTimeOf(session: ClientSession): Promise<number> {
   const [found] = await readAll(session, [{ nodeId: CURRENT_TIME, attributeId: AttributeIds.Value }]);
   return found?.value.value instanceof Date ? found.value.value.getTime() : 0;
@@ -80,7 +84,10 @@ export const stepOf = (browseName: unknown) => String(browseName ?? '').slice(-5
 
 const escaped = (uri: string) => uri.replaceAll('%', '%25').replaceAll(';', '%3B');
 
-/** The id names the namespace by its URI, because a server may number its namespaces differently after a restart. */
+/**
+ * Returns the id under which we store a node.
+ * It names the namespace by its URI, because a server may number its namespaces differently after a restart.
+ */
 export function idOf(node: NodeId, namespaces: readonly string[]): string | null {
   const inNamespace = new NodeId(node.identifierType, node.value, 1).toString().slice('ns=1;'.length);
   const uri = namespaces[node.namespace];
@@ -88,7 +95,7 @@ export function idOf(node: NodeId, namespaces: readonly string[]): string | null
   return uri === undefined ? null : `nsu=${escaped(uri)};${inNamespace}`;
 }
 
-/** Returns null if the text is no id, or the server lacks its namespace. */
+/** Parses a stored id. Returns null if the text is not an id, or if the server lacks its namespace. */
 export function nodeOf(id: string, namespaces: readonly string[]): NodeId | null {
   const [, uri, number = 0, rest] = /^(?:nsu=([^;]*);|ns=(\d{1,5});)?(i=\d{1,10}|s=.+|g=[\dA-Fa-f-]{36}|b=.+)$/s.exec(id) ?? [];
   const index = uri === undefined ? Number(number) : namespaces.findIndex((each) => escaped(each) === uri);
@@ -186,7 +193,10 @@ async function ancestorsOf(
   });
 }
 
-/** The declared type decides. Only if it leaves the type or the rank open, the present value does. */
+/**
+ * Determines whether each variable holds numbers or text. The declared type decides.
+ * The current value is consulted only if the declaration allows any type, or arrays.
+ */
 async function kindsOf(
   session: ClientSession,
   variables: readonly { readonly node: NodeId; readonly type: NodeId; readonly isScalar: boolean }[],
@@ -209,7 +219,7 @@ async function kindsOf(
   });
 }
 
-/** Null means that a variable has no unit, and undefined that its unit cannot be read now. */
+/** Reads each variable's engineering unit. Null means that it has none, and undefined that the unit cannot be read now. */
 async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promise<(string | null | undefined)[]> {
   const paths = await inPortions(nodes, (portion) => {
     const browsePaths = portion.map((node) => makeBrowsePath(node, '.EngineeringUnits'));
@@ -228,7 +238,7 @@ async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promis
   });
 }
 
-/** OPC UA also writes a missing time as 1601. */
+/** Converts an OPC UA timestamp. Returns null for a missing time, which OPC UA also writes as the year 1601. */
 function givenMoment(time: Date | null, picoseconds: number): Moment | null {
   return time && time.getUTCFullYear() > 1601 ? { ms: time.getTime(), ns: Math.min(Math.floor(picoseconds / 1000), 999_999) } : null;
 }

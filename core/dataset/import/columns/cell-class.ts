@@ -1,4 +1,7 @@
-/** Classifies a single cell without looking at its column. */
+/**
+ * Classifies one cell of an imported file as empty, a number, a time or text.
+ * It does not know the cell's column, so it accepts either decimal mark and either order of day and month.
+ */
 
 import { TimeScanner } from '../time/times.ts';
 import { parseNumber } from './numbers.ts';

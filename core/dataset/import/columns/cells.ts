@@ -1,4 +1,8 @@
-/** Converts the cells of a file to table cells (docs/spec/proofs.md, "The table"). */
+/**
+ * Converts the text cells of an imported file to the cells of a stored table, in which numbers and times are fixed-point integers
+ * (docs/spec/proofs.md, "The table"). The file has already been inspected: the `Plan` says how to parse it, and each `ColumnRecipe` has a
+ * column's kind, unit and missing values.
+ */
 
 import { type Decimal, toFixedPoint } from '../../decimal.ts';
 import { type Column, EMPTY } from '../../table/table.ts';

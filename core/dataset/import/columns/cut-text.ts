@@ -1,4 +1,4 @@
-/** Shortens titles and units to the limits of the table format. */
+/** Shortens the column titles and units of an imported file, so that they fit the byte limits of the stored table format. */
 import { utf8 } from '../../../base/bytes.ts';
 
 export const TITLE_BYTES_MAX = 300;

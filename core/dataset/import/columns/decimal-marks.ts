@@ -1,15 +1,18 @@
-/** Detects whether a file uses a decimal point or a decimal comma. Also finds single columns that use the other decimal mark. */
+/**
+ * Detects whether an imported file uses a decimal point or a decimal comma (its *mark*), and finds single columns that use the other one.
+ * A cell such as `1,234` is ambiguous, and is called *open* here. If the other cells do not resolve it, the owner is asked.
+ */
 import type { DecimalMark } from '../../decimal.ts';
 import { ownText } from '../formats/records.ts';
 import type { Plan, RowSource } from '../plan.ts';
 import { NumberReader, POWERS, parseNumber } from './numbers.ts';
 
 const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u;
-/** Such a number has two values, because its point or comma may be a decimal mark or a thousands separator. */
+/** Matches an ambiguous number such as `1,234`, whose point or comma may be a decimal mark or a thousands separator. */
 const OPEN = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
 const NINE = 0x39;
 const ZERO = 0x30;
-/** So many cells settle the mark of a column, also among many whole numbers. */
+/** This many cells are enough to decide a column's mark, even among many whole numbers. */
 const ENOUGH_CELLS = 10;
 const readers = { '.': new NumberReader('.'), ',': new NumberReader(',') };
 
@@ -21,19 +24,22 @@ const otherThan = (mark: DecimalMark): DecimalMark => (mark === '.' ? ',' : '.')
 export class Notation {
   /** The number of cells that are numbers with some mark. */
   cells = 0;
-  /** The number of cells whose only readings have `mark` as their decimal mark, and of those that have the other. */
+  /** `own` counts the cells that clearly have `mark` as their decimal mark, and `other` those that clearly have the other one. */
   own = 0;
   other = 0;
-  /** The number of cells such as `1,234,567`, which show a mark without having it. */
+  /** For each mark, the number of cells that imply it through their thousands separators. For example, `1,234,567` implies a point. */
   readonly grouped = { '.': 0, ',': 0 };
-  /** The first cell with two values for each sign, the number of all such cells, and the range of their whole parts. */
+  /**
+   * The first ambiguous cell with a point, and the first with a comma.
+   * The next fields count all ambiguous cells, and give the range of their whole parts.
+   */
   readonly open: Partial<Record<DecimalMark, string>> = {};
   opens = 0;
   openLeast = Number.POSITIVE_INFINITY;
   openGreatest = 0;
   /** Whether a cell such as `1,234.5` shows that the column separates thousands. */
   hasGroups = false;
-  /** The greatest of the other values below a thousand. */
+  /** The greatest unambiguous value below a thousand. */
   greatest = 0;
   readonly mark: DecimalMark;
 

@@ -1,4 +1,7 @@
-/** Reads durations such as `1:30:00` in seconds. A time of day looks the same, so the whole column and its name decide. */
+/**
+ * Finds the columns of an imported file that hold durations such as `1:30:00`, and converts them to seconds.
+ * A time of day looks the same, so we decide from the column's name and values, and ask the owner if in doubt.
+ */
 import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { columnId } from '../decisions.ts';
@@ -19,10 +22,10 @@ const durationName =
 const clockName =
   /^(time|zeit|from|to|von|bis)$|uhr|clock|stamp|time of|sunrise|sunset|(?<![a-z])(start|beginn?|ende?|at|utc|local)(time|zeit)?(?![a-z])/i;
 
-/** The names of each header, by their lower case. Each column of a wide table is looked up. */
+/** Caches each header's column names by their lower-case form, because every column of a wide table is looked up. */
 const spellingsIn = new WeakMap<readonly string[], ReadonlyMap<string, readonly string[]>>();
 
-/** Beside a column `Run date`, the column `Run time` holds the time of day. */
+/** Whether a column's name suggests a duration. `Run time` does, unless the file also has `Run date`, in which case it is a time of day. */
 export function isDurationName(name: string, names: readonly string[]): boolean {
   if (!durationName.test(name) || clockName.test(name)) return false;
   const dateName = name.toLowerCase().replace('time', 'date');
@@ -93,7 +96,7 @@ function kindQuestion({ id, name, kind }: ColumnRecipe): Question {
   };
 }
 
-/** pandas writes a duration to a workbook as a plain number of days, such as 0.0104166666666667 for 15 minutes. */
+/** Whether a workbook's column may hold durations as days. pandas writes them that way, such as 0.0104166666666667 for 15 minutes. */
 function mayCountDays({ isWorkbook, layout }: Plan, { name, kind, unit, numbers }: ColumnRecipe): boolean {
   return isWorkbook && kind === 'number' && unit === null && numbers.decimals > 3 && isDurationName(name, layout.names);
 }

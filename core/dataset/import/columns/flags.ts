@@ -1,4 +1,8 @@
-/** Finds marks of quality by their values alone: rare codes that stand beside the stray zeros of a series. */
+/**
+ * Finds quality columns in an imported file even if their names give no hint.
+ * Some loggers write 0 for a failed measurement, together with a rare code in another column.
+ * If a series' stray zeros coincide with such codes, that column is a *flag*, and the zeros may be placeholders instead of readings.
+ */
 
 import { splitKeyWords } from '../../fields/keys.ts';
 import { type Level, restsAtZero } from '../../fields/placeholders.ts';
@@ -17,7 +21,7 @@ const CODES_MAX = 20;
 const FLAGS_MAX = 20;
 const TARGETS_MAX = 100;
 
-/** The numbers beside one code. The level is that of those which are not 0. */
+/** Counts a series' zeros and other values in the rows with one code. `least` and `greatest` cover only the other values. */
 interface Tally extends Level {
   readonly code: string;
   zeros: number;
@@ -26,15 +30,15 @@ interface Tally extends Level {
 
 /** A series whose zeros may be placeholders. */
 interface Target {
-  /** Null if the table has no series. */
+  /** The sensor whose rows hold the series, or null if the series is a whole column. */
   readonly sensor: string | null;
   readonly position: number;
   readonly rests: false | null;
-  /** The codes of each possible flag. */
+  /** For each candidate flag column, the tally of each of its codes. */
   readonly tallies: readonly Map<string, Tally>[];
 }
 
-/** Reads the file again only if such a series has zeros, and another column has few codes. */
+/** Returns the flag columns. It reads the file again only if a series has suspicious zeros, and another column has few distinct codes. */
 export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options: ImportOptions): Promise<QualityColumn[]> {
   const flags = plan.time === null || options.quality !== undefined ? [] : possibleFlags(plan, pass);
   const targets = flags.length === 0 ? [] : targetsOf(plan, pass, flags);
@@ -53,7 +57,7 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
   return flags.flatMap((column, place): QualityColumn[] => {
     const found = targets.flatMap(({ position, rests, tallies }) => {
       const [usual, ...rare] = [...(tallies[place]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
-      // A quantity that nobody knows may well be 0 while its machine is off.
+      // Ignore codes that name a machine state if the quantity is unknown, because it may really be 0 while the machine is off.
       const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
       const codes = usual === undefined ? [] : suspectsOf(usual, rare).filter((code) => !isState(code) && !judged.has(`${column} ${code}`));
       return codes.length === 0 ? [] : { position, codes, usual: usual?.code ?? null };
@@ -114,7 +118,7 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
     .slice(0, TARGETS_MAX);
 }
 
-/** Returns the rare codes that mostly have a 0, if the values beside the usual code keep their distance from it. */
+/** Returns the rare codes whose rows mostly have a 0, provided that the values with the usual code stay well away from 0. */
 function suspectsOf(usual: Tally, rare: readonly Tally[]): string[] {
   const isUsual = usual.others > 2 && usual.others >= rare.reduce((sum, { others }) => sum + others, 0);
   const keepsAway = usual.zeros === 0 && Math.max(usual.least, -usual.greatest) * 10 > usual.greatest - usual.least;

@@ -1,4 +1,7 @@
-/** Finds columns by their name. A search of the header for each column would take minutes in a very wide table. */
+/**
+ * Looks up the columns of an imported file by name, with a cached index of the header.
+ * Searching the header once for each column would take minutes in a very wide table.
+ */
 
 type Names = readonly (string | null)[];
 

@@ -1,4 +1,8 @@
-/** Tells from the values alone whether a column names series that run beside each other, each at its own level. */
+/**
+ * Detects from the values alone that the rows of several machines are interleaved in an imported file.
+ * A candidate column identifies machines if its values (labels) alternate quickly, and if the measurements differ much more between labels
+ * than within one label. A "turn" is a run of consecutive rows with the same label.
+ */
 
 import { looksLikePlaceholder } from '../../fields/placeholders.ts';
 import type { Plan } from '../plan.ts';
@@ -9,15 +13,15 @@ export interface TimedRow {
   readonly time: number;
 }
 
-/** A row with the value of the column in question. */
+/** A row with its value in the candidate column. */
 interface Turn extends TimedRow {
   readonly label: string;
 }
 
 const TURNS_MIN = 3;
-/** The mean number of rows in one turn. Machines that send at random times reach 2, and a phase lasts longer. */
+/** The limit for the mean number of rows in a turn. Machines that send at random times average 2, and a process phase lasts longer. */
 const TURN_ROWS_MAX = { number: 1.25, text: 2.2, thing: 20 };
-/** How much further the series lie from each other than each moves from row to row. */
+/** The steps between rows of different labels must be this many times larger than the steps within a label. */
 const LEVEL_RATIO = 4;
 const MEASURED_MAX = 30;
 
@@ -27,7 +31,10 @@ export interface Candidate {
   readonly kind: keyof typeof TURN_ROWS_MAX;
 }
 
-/** @param groups the rows of each series that is known so far, in the order of their times */
+/**
+ * Whether the candidate separates interleaved series in at least a quarter of the groups.
+ * @param groups the rows of each series that is known so far, in time order
+ */
 export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
   const taken = new Set([...columns, ...(plan.time?.parts.map((part) => part.column) ?? [])]);
   const measured = [...plan.layout.names.slice(0, MEASURED_MAX).keys()].filter((other) => !taken.has(other));
@@ -38,7 +45,10 @@ export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], 
   return apart.length > 0 && apart.length * 4 >= groups.length;
 }
 
-/** Keeps one row for each label and time, in the stretch in which at least two labels have begun and not ended. */
+/**
+ * Labels the rows, and keeps one for each label and time.
+ * The first and the last turn are cut to one row each, so that only the part in which labels alternate remains.
+ */
 function turnsOf(rows: readonly TimedRow[], columns: readonly number[]): readonly Turn[] {
   const labelled = rows
     .map((row) => ({
@@ -55,7 +65,10 @@ function turnsOf(rows: readonly TimedRow[], columns: readonly number[]): readonl
   return second < 0 ? [] : turns.slice(second - 1, end + 2);
 }
 
-/** A state lasts, and an event is rare and irregular. A slow machine beside a quick one is rare too, but keeps its pace. */
+/**
+ * Whether the labels alternate as machines do. A machine's state would last longer, and an event would be rare and irregular.
+ * A slow machine next to a fast one is rare too, but regular.
+ */
 function takesTurns(turns: readonly Turn[], kind: Candidate['kind']): boolean {
   const isText = kind !== 'number';
   const [, ...others] = [...Map.groupBy(turns, ({ label }) => label).values()].toSorted((left, right) => right.length - left.length);
@@ -76,7 +89,10 @@ function keepsPace(rows: readonly TimedRow[]): boolean {
   return steps.filter((step) => Math.abs(step - usual) <= usual / 4).length >= 0.7 * steps.length;
 }
 
-/** A column that never moves within a number's rows is only another form of that number. */
+/**
+ * Whether a measured column has a clearly different level for each label. With numeric labels, it must also vary within a label.
+ * Otherwise it is only another form of the label.
+ */
 function hasLevels(turns: readonly Turn[], column: number, plan: Plan, isText: boolean): boolean {
   const within: number[] = [];
   const across: number[] = [];
@@ -91,7 +107,7 @@ function hasLevels(turns: readonly Turn[], column: number, plan: Plan, isText: b
     before = label;
   }
   const mean = (steps: readonly number[]) => steps.reduce((sum, step) => sum + step, 0) / steps.length;
-  // One outlier makes two large steps, and shows no level.
+  // Ignore the two largest steps, because a single outlier would cause them.
   const usual = across.toSorted((left, right) => left - right).slice(0, -2);
   return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(usual) > LEVEL_RATIO * mean(within);
 }

@@ -1,4 +1,8 @@
-/** Decides the kind and the missing values of each column and sensor, and collects the units that the file gives for it. */
+/**
+ * Decides whether each column or sensor of an imported file holds numbers, times or text, and which of its cells mean "missing". Such cells
+ * are words like `ERR`, or *sentinels*, numbers like -999. The input is the statistics of a pass over all rows. The result is a
+ * `ColumnRecipe`, which also lists the units that the file states. `decisions` collects sentences that explain the choices to the owner.
+ */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { Decimal } from '../../decimal.ts';
@@ -22,7 +26,7 @@ const identifierName = /(?:^|[^a-z])(?:id|uid|no|nr|num|number|nummer|key|code|h
 /** These marks of a missing number are also ordinary words. */
 const wordMarks = /^(none|nil|na|unknown|unavailable|missing)$/i;
 
-/** Historians write these words in place of a number, perhaps for most of the time. */
+/** Process historians (plant databases) write these words in place of a number, sometimes in most rows. */
 const outageWords =
   anyOf(`(?:no|nogood|missing|invalid)(?:data|value|sample|result) dataloss bad(?:input|data|value|quality|total)? iotimeout
   shutdown ptcreated scanoff intfshut (?:comm|calc|equip)fail(?:ed|ure)? notconnect(?:ed)? outofserv(?:ice)? (?:over|under)range configure
@@ -158,7 +162,10 @@ function asFound({ numbers, sketch, limit }: ColumnSummary): Omit<SettledNumbers
   return { ...none, numbers, sketch, limit, times: null };
 }
 
-/** Identifiers are whole numbers that are written in full. They are too long for a measurement, or would lose digits. */
+/**
+ * Whether a column holds identifiers: whole numbers that are too long for a measurement, or that look like ids and would lose digits if
+ * stored as numbers.
+ */
 function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
   const { least, greatest, smallest } = numbers;
   if (least?.exponent !== 0 || greatest?.exponent !== 0 || smallest === null || numbers.decimals > 0) return false;
@@ -169,7 +176,10 @@ function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
   return needsRounding(numbers) && (hasFixedLength || identifierName.test(name));
 }
 
-/** Adds the unit in a column's name to the file's other statements. A capital letter there is more likely the name of a phase. */
+/**
+ * If the file states a unit, adds the unit in the column's name as a competing one.
+ * A single capital letter there is ignored, because it more likely names a phase.
+ */
 function withRival(stated: readonly string[], name: string): readonly string[] {
   const unit = stated.length === 0 ? null : unitInName(name);
   return unit === null || /^[ACFHLNS]$/.test(unit) ? stated : [...stated, unit];
@@ -193,6 +203,7 @@ export function settleSeries(plan: Plan, { series }: Pass, columns: readonly Col
   });
 }
 
+/** Builds the recipe for one column of the file: its kind, its missing values and its stated units. */
 export function settle(
   plan: Plan,
   pass: Pass,

@@ -1,6 +1,7 @@
 /**
- * Picks the rows by which the columns that may name machines are judged. The first rows of a file may show only one machine.
- * So one pass notes when each label occurs, and a second collects rows from the times that several labels share.
+ * Selects the rows from which the import decides whether a column identifies machines. The values of such a column are called labels.
+ * The sample from the start of the file is not enough, because it may show only one machine.
+ * One pass therefore records when each label occurs, and a second collects rows from the times at which several labels overlap.
  */
 
 import { ownText } from '../formats/records.ts';
@@ -32,11 +33,11 @@ interface Watched {
 
 const WATCHED_MAX = 40;
 const LABELS_MAX = 2000;
-/** An unnamed column with more different numbers is a measurement. */
+/** A column with more distinct numbers than this is a measurement, unless its name suggests labels. */
 const NUMBERS_MAX = 12;
 const FIRSTS_MAX = 20;
 const WINDOWS_MAX = 12;
-/** In ordered rows, a label that lasts this many rows on average is no machine. */
+/** In rows sorted by time, a label that lasts this many rows on average is a process phase, and not a machine. */
 const PHASE_ROWS_MIN = 20;
 
 const secondsOf = ({ seconds, nanos }: Moment) => seconds + nanos / 1e9;
@@ -79,7 +80,10 @@ export class LabelSurvey {
     return this.#watched.flatMap(({ firsts }) => firsts);
   }
 
-  /** Returns stretches of rows in the order of their times. Reads the file again only if labels may take turns beyond the sample. */
+  /**
+   * Returns windows of rows in which labels overlap, each sorted by time.
+   * Reads the file again only if labels may alternate beyond the sample.
+   */
   async windows(eachRow: EachRow, times: TimeSummary): Promise<Cells[][]> {
     const { earliest, latest, count } = times;
     if (earliest === null || latest === null || count <= Math.min(SAMPLE_ROWS, this.#plan.layout.sample.length)) return [];
@@ -123,7 +127,9 @@ export class LabelSurvey {
   }
 }
 
-/** Returns the start and the middle of the first and the last stretch in which a label joins earlier ones. */
+/**
+ * Finds the time ranges in which a label overlaps earlier ones. Returns the start and the middle of the first and of the last such range.
+ */
 function sharedStarts(spans: ReadonlyMap<string, Span>): number[] {
   const shared: (readonly [start: number, middle: number])[] = [];
   let end = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,9 @@
-/** Finds the columns that tell machines or tags apart (docs/spec/import.md, "Machines and tags"). */
+/**
+ * Finds the columns of an imported file that identify the machine or tag of each row, so that each gets its own series
+ * (docs/spec/import.md, "Machines and tags"). *Labels* are the likely candidates, judged by name and content. *Faint* columns could
+ * identify machines too, although their names do not suggest it.
+ * The candidates that really separate series, for example rows with equal times, become the *keys*.
+ */
 
 import { keyOf } from '../../fields/keys.ts';
 import { STATE } from '../../fields/quality.ts';
@@ -14,20 +19,22 @@ import { type ColumnSummary, isConstant } from './summary.ts';
 
 type Cells = readonly string[];
 
-/** More labels that hardly recur are the serial numbers of workpieces. */
+/** If a column has more values than this, and they hardly recur, they are serial numbers of workpieces. */
 const FEW_SERIES = 10;
 const FAINT_MAX = 20;
 const PAIRED_MAX = 4;
-/** Historians and German exports use these names beside those of messages. */
+/** Names from process historians and German exports, in addition to those that `keyOf` knows. */
 const tagName =
   /^(tag|varname|value(id|name)|(messstellen?|messpunkt|datenpunkt|variablen|maschinen|anlagen?|ger(ä|ae)te)(name|nr|nummer|id)?)$/;
 const plantName = /^(linie|presse?|oven|ofen|pumpe?|turbine|motor|tank|robot(er)?|aggregat|bezeichnung|workcent(er|re))$/;
-/** A number under such a name is no measurement. */
+/** A number in a column with such a name identifies a machine, and is not a measurement. */
 const machineName = /^(mas?chine|device|asset|station|equipment|ger(ä|ae)t)$/;
-/** A German `Probe` is a sample. The numbers of the other things may count steps too. */
+/** Names that look like devices, but may count samples or steps. For example, `Probe` is German for sample. */
 const stepName = { any: /^(probe|phase)/, number: /^(slot|idx|input|instance|module|unit|(data)?point|messpunkt)/ };
 
-/** Whether a column could hold labels at all, whatever its values are. A `state` may be a part of a country. */
+/**
+ * Whether a column's name and unit allow it to hold labels. Quality columns cannot, except for `state`, which may be a part of a country.
+ */
 export function mayLabel({ names, units }: Layout, column: number): boolean {
   const name = names[column] ?? '';
   return units[column] === null && !isValueName(name) && (markIn(name)?.role ?? 'state') === 'state';
@@ -65,7 +72,7 @@ export function labelsOf(layout: Layout, columns: readonly number[], later: read
     const { label, word, isUnit: isUnitName } = keyOf(name);
     if (label === 'never' || !mayLabel(layout, column) || markIn(name) !== null) return [];
     const isNamed = label !== null || isUnitName || tagName.test(word) || plantName.test(word);
-    // A number under an unknown name may be a label only in the place where labels usually stand.
+    // A numeric column with an unknown name can be a label only if it comes first, where labels usually are.
     const first = rows.find((cells) => cells[column])?.[column] ?? '';
     if (!isNamed && classOf(first) !== 'text' && (column !== columns[0] || columns.length < 2)) return [];
     const values = labelValues(rows, column);
@@ -104,7 +111,7 @@ interface Keys {
   readonly doubtful: readonly number[];
 }
 
-/** Returns the labels that tell more series apart than the `known` keys do, in any of these stretches of rows. */
+/** Returns the further keys that distinguish more series than the `known` keys do, in any of these samples of rows. */
 export function keysAmong(plan: Plan, known: readonly number[], stretches: readonly (readonly Cells[])[]): Keys {
   let found: Keys = { keys: [], doubtful: [] };
   for (const stretch of stretches) {
@@ -132,7 +139,8 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
     const minority = sum(groups.map((values) => values.length - mostOf(values)));
     const sharesTimes = (instants([...before, column]) - instants(before)) * 2 >= minority;
     const recurs = series * (strength === 'unnamed' && !label.isText ? 4 : 2) <= rows.length;
-    // A measurement also differs between rows of one time, but not each of its values occurs at nearly every time.
+    // Rule out a measurement, which also differs between rows with the same time.
+    // Unlike machine numbers, its values do not each occur at nearly every time.
     if (strength === 'unnamed' && !label.isText && series * instants([]) > 1.25 * rows.length) continue;
     const changes = changesIn(groups);
     const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minority)));
@@ -141,12 +149,12 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
     else if (!sharesTimes || strength === 'unnamed') doubtful.push(column);
     keys.push(column);
   }
-  // If times still repeat, they are only coarse, and show nothing about a column.
+  // If times still repeat after splitting, the timestamps are just coarse, and prove nothing. Keep only the keys that are certain.
   if (instants([...known, ...keys]) < 0.9 * rows.length) {
     keys = sure;
     doubtful = [];
   }
-  // Where names and times leave it open, the values may still show machines.
+  // If names and times are inconclusive, the measured values may still reveal interleaved machines.
   for (const candidate of candidatesOf(plan, [...labels.slice(0, FAINT_MAX).map(({ column }) => column), ...faint], stretch)) {
     if (candidate.columns.some((column) => keys.includes(column)) || !runsApart(plan, groupsOf(keys), candidate)) continue;
     keys.push(...candidate.columns);
@@ -168,7 +176,7 @@ function candidatesOf({ layout }: Plan, columns: readonly number[], rows: readon
   return [...singles, ...pairs.map((pair) => ({ columns: pair, kind: 'text' as const }))];
 }
 
-/** A row that an export repeats counts once. */
+/** Returns the rows with valid times, sorted by time and without duplicates. */
 function timedRows({ time, mark }: Plan, stretch: readonly Cells[]): readonly TimedRow[] {
   if (time === null) return [];
   const reader = new TimeReader(time, mark);
@@ -181,7 +189,10 @@ function changesIn(groups: readonly Cells[]): number {
   return sum(groups.map((values) => values.filter((value, row) => row > 0 && value !== values[row - 1]).length));
 }
 
-/** Machines with staggered times take turns, while a state lasts. Each group has the values of a series in the order of their times. */
+/**
+ * Whether a column's values alternate, as those of machines with staggered timestamps do. A state would last longer.
+ * Each group has the values for one series, in time order.
+ */
 function takesTurns({ isText, strength }: LabelColumn, groups: readonly Cells[], minority: number): boolean {
   const changes = changesIn(groups);
   if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minority;

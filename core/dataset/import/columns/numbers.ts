@@ -1,4 +1,7 @@
-/** Parses and sums numbers in their common notations. All results are exact. */
+/**
+ * Parses the numbers in an imported file, including thousands separators, currency signs and units, and collects statistics for a column.
+ * Values and sums are exact decimals. In this file, a value's "size" is its absolute value.
+ */
 import { compareDecimals, type Decimal, type DecimalMark, formatDecimal, parseDecimal } from '../../decimal.ts';
 import { powerOfTen } from '../../table/integers.ts';
 import { isUnit } from '../../units/spelling.ts';

@@ -1,6 +1,7 @@
 /**
- * Finds numbers and times that lie far from all others, such as a bus error or a clock that was reset to 1970.
- * A column has 2^32 steps, so one such value can round all other readings to 0.
+ * Finds numbers and times in an imported file that lie far from all others, such as a bus error or a clock that was reset to 1970.
+ * The owner is asked whether they count as missing.
+ * This matters because a stored column divides its range into at most 2^32 steps, so one huge value can round all other readings to 0.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../options.ts';
@@ -13,7 +14,7 @@ import { toNumber } from './summary.ts';
 
 /** The least ratio between outliers and readings, as a power of two. The smaller ratio applies if the column needs rounding. */
 const RATIO_BITS = { rounded: 13, exact: 20 };
-/** A value of this size is hardly ever a reading beside much smaller ones. A rare value is suspect from a lower size on. */
+/** Outliers of this magnitude are hardly ever real readings. The lower limit applies if they are also rare. */
 const ABSURD = { any: 1e12, rare: 1e6 };
 const RARE_SHARE = 0.05;
 const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
@@ -56,10 +57,10 @@ function addNumbers({ id, name, numbers }: ColumnRecipe, { outliers = {}, readin
   const value = -toNumber(least) > toNumber(greatest) ? least : greatest;
   const size = Math.abs(toNumber(value));
   const gaps = numbers.gaps(isLossy ? RATIO_BITS.rounded : RATIO_BITS.exact);
-  // A bus that is down for most of the time repeats one error value more often than there are readings.
+  // Outliers are normally the minority. But a bus that is down most of the time repeats one error value more often than there are readings.
   const gap =
     gaps.find(({ below, above }) => below > above) ?? gaps.find(({ below, isOneSize }) => isOneSize && below > 1 && size >= ABSURD.any);
-  // Without a loss, small values beside noise near 0 are no reason to ask.
+  // Do not ask about moderate values if nothing is rounded. They only look like outliers next to noise near 0.
   if (gap === undefined || (!isLossy && size < ABSURD.rare)) return;
   const isAbsurd = isLossy && size >= (isRare(gap.above, numbers.count) ? ABSURD.rare : ABSURD.any);
   const option = readings.some((text) => Number(text) === toNumber(value)) ? 'reading' : (outliers[id] ?? outliers[name]);

@@ -1,4 +1,7 @@
-/** Chooses how many decimal places a column keeps, and states what the rounding changes (docs/spec/proofs.md, "The table"). */
+/**
+ * Chooses how many decimal places an imported column keeps. A table stores fixed-point integers with a limited range, so a column with a
+ * wide range may have to be rounded. This file also describes that loss to the owner (docs/spec/proofs.md, "The table").
+ */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { compareDecimals, type Decimal, toFixedPoint } from '../../decimal.ts';
 import { SPREAD_MAX } from '../../table/constants.ts';
@@ -62,7 +65,7 @@ export function storedUnit(column: ColumnRecipe, spelling: string, kept: number)
   return { ...stored, unit: recordedUnit(stored, least, greatest) };
 }
 
-/** Says so if proofs cannot convert a column's unit, although its meaning is clear. */
+/** Returns a note for the owner if a column's unit is known, but proofs cannot convert its values to SI units. */
 export function conversionNotes(column: ColumnRecipe): Sentence[] {
   const { kind, name, unit } = column;
   const kept = kind === 'number' ? keptDecimals(column) : null;

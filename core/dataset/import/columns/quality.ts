@@ -1,4 +1,8 @@
-/** Finds the columns that mark values as good or bad, and says what their codes mean (docs/spec/import.md, "Quality"). */
+/**
+ * Finds the columns of an imported file that say whether readings are good or bad, such as `Temp.Quality` (docs/spec/import.md, "Quality").
+ * Such a column is called a *mark*, and the value columns that it describes are its *targets*. The same code means different things in
+ * different systems, so we also detect each mark's *scheme*, such as OPC Classic or OPC UA. `verdictOf` then interprets a code.
+ */
 
 import { keyOf, type QualityRole, splitKeyWords } from '../../fields/keys.ts';
 import {
@@ -30,9 +34,12 @@ type Mark = Pick<QualityColumn, 'column' | 'role' | 'targets' | 'isBesideValue'>
 
 /** A column of more distinct codes is a measurement or a remark, unless the codes belong to OPC. */
 const PLAIN_CODES_MAX = 12;
-/** Only `N` means that there is no value. Estimates and substitutes are billed like readings. */
+/**
+ * The quality flags of NEM12 meter files.
+ * Only `N` means that there is no value, because estimates and substitutes are billed like readings.
+ */
 const NEM12_FLAG = /^([AEFNSV]\d*)?$/;
-/** The quality of these things is itself a result. */
+/** A column such as `air quality` holds a measured result, and is not a mark. */
 const JUDGED = /air|luft|water|wasser|oil|gas|power|signal|link|wifi|part|teil|produ[ck]t|batch|weld|surface|print|material|sleep|road/;
 const CODE_LENGTH_MAX = 100;
 const WINCC_GOOD = 128;
@@ -41,7 +48,7 @@ const wonderware: Readonly<Record<number, Verdict>> = { 0: 'good', 1: 'bad', 16:
 /** Siemens Industrial Edge writes these codes under `qc`. */
 const edge: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
 const FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
-/** Historians use these names beside those of messages. */
+/** Column names from process historians, in addition to those that `keyOf` knows. */
 const historianRoles: readonly (readonly [QualityRole, RegExp])[] = [
   [
     'quality',
@@ -75,8 +82,8 @@ export function markIn(name: string): { readonly role: QualityRole; readonly wor
 }
 
 /**
- * @param values the columns that may hold values
- * @param seen the codes in the whole file, by column. Without them, the sample decides.
+ * Returns the table's quality columns.
+ * @param values the columns that may hold values @param seen the codes in the whole file, by column. Without them, the sample decides.
  * @throws AppError `DATASET_NO_COLUMN`
  */
 export function qualitiesOf(
@@ -110,13 +117,15 @@ function rowsWith(counts: CodeCounts, test: (code: string) => boolean): number {
   return [...counts].reduce((sum, [code, rows]) => sum + (test(code) ? rows : 0), 0);
 }
 
-/** Whether such codes are more than a stray row, which must not change what the rest of the column means. */
+/** Whether the codes that pass `test` occur in more than one stray row. A single row must not change what the whole column means. */
 function isCommon(counts: CodeCounts, test: (code: string) => boolean): boolean {
   const rows = rowsWith(counts, test);
   return rows > 1 || (rows > 0 && rowsWith(counts, () => true) <= 3);
 }
 
-/** Whether the column says more often what a machine does than that a value is good. An alarm says neither. */
+/**
+ * Whether the column holds machine states, such as `running`, more often than numbers or words for a good value. Alarms count as neither.
+ */
 function holdsStates(counts: CodeCounts): boolean {
   const isState = (code: string) => STATE.test(keyOf(code).word) && !ALARM.test(keyOf(code).word);
   const isGood = (code: string) => numberIn(code) !== null || verdictOfText({ role: 'quality', isBesideValue: true }, code) === 'good';
@@ -131,7 +140,7 @@ function byFrequency(counts: CodeCounts): readonly string[] {
   return [...counts].toSorted((left, right) => right[1] - left[1]).map(([code]) => code);
 }
 
-/** If no code is known to be good, the most frequent one probably is. */
+/** Returns the most frequent unknown code if no code is known to be good, because that code probably means good. */
 function usualCode(quality: QualityColumn, counts: CodeCounts): string | null {
   const codes = byFrequency(counts);
   if (quality.scheme !== 'plain' || codes.some((code) => verdictOf(quality, code) === 'good')) return null;
@@ -182,7 +191,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
       if (chosen !== undefined) return [{ column, role: role === 'state' ? 'status' : role, targets, isBesideValue: true, isVague: false }];
       const isBesideValue = named.length > 0 || alternates || (/^\d*$/.test(stem) && isOneValue);
       const isVague = !isBesideValue && (stem !== '' || /^q[cf]?$/.test(word));
-      // Such a column is data, whatever the rest of the file holds.
+      // A column such as `state` or `error` that describes no particular value is ordinary data, regardless of its codes.
       if (!isBesideValue && /^(state|ok|error)$/.test(role)) return [];
       return [{ column, role, targets, isBesideValue, isVague }];
     });
@@ -228,13 +237,13 @@ function isOpc(word: string): boolean {
   return /(opcquality|qualitydetail)$/.test(word);
 }
 
-/** What the other columns of the table are. */
+/** Whether the table has an OPC quality column, or a statistic such as `rssi`. Both change what a column named `quality` means. */
 interface Beside {
   readonly hasOpc: boolean;
   readonly hasStatistics: boolean;
 }
 
-/** Returns null if the codes show that the column is no mark. */
+/** Detects which system of codes a mark uses. Returns null if the codes show that the column is not a mark. */
 function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
   const { column, role, isBesideValue, isVague } = mark;
   const { word } = keyOf(names[column] ?? '');
@@ -243,7 +252,7 @@ function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCou
     isCommon(counts, (code) => numberIn(code) !== null && test(numberIn(code) as number));
   if (isCommon(counts, (code) => FRACTION.test(code))) return null;
   if (role !== 'quality' && role !== 'status') {
-    // `Position Error` counts steps, in both directions.
+    // A column such as `Position Error` holds an amount, and not a code. Negative numbers or consecutive steps reveal that.
     const isAmount = role === 'error' && (isOften((code) => code < 0) || [1, 2].every((step) => isOften((code) => code === step)));
     return isVague || numbers.length > 4 || (isAmount && !/(code|flag)$/.test(word)) ? null : 'plain';
   }
@@ -277,7 +286,7 @@ export function verdictOf(quality: QualityColumn, code: string): Verdict {
   const number = numberIn(code);
   const known = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
   const verdict = suspects === undefined || known === 'fault' || known === 'bad' ? known : 'unclear';
-  // An answer about the code 1 does not concern the state of a machine in another column.
+  // Do not apply the owner's answers to a column of machine states. An answer about the code 1 was meant for another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
   if (Object.hasOwn(answers, code.toLowerCase())) return answers[code.toLowerCase()] ?? null;
   return (verdict === 'unclear' || verdict === 'fault') && code !== usual && badUnknowns.includes(code) ? 'bad' : verdict;

@@ -38,7 +38,8 @@ export function withNames(reading: Reading, { names = {} }: ImportOptions): Read
   const columns = choosableOf(recipe);
   const decisions = [...reading.decisions];
   const titles = new Map<ColumnRecipe, string>();
-  // A preset has ids. They come first, so that a number on the command line overrides them.
+  // Apply the entries keyed by column id first.
+  // Saved import settings (presets) use ids, and a column number on the command line must override them.
   const isId = (key: string) => Number(columns.some(({ id }) => id === key));
   for (const [key, typed] of Object.entries(names).sort(([left], [right]) => isId(right) - isId(left))) {
     const column = columnOf(recipe, key);
@@ -60,7 +61,7 @@ export function withNames(reading: Reading, { names = {} }: ImportOptions): Read
   return { ...reading, decisions, recipe: { ...recipe, columns: recipe.columns.map(named), series } };
 }
 
-/** Returns the options for a preset, in which each new name stands under the id of its column. */
+/** Returns the options to save for later files, with each new name keyed by its column's id. */
 export function namesForLater({ recipe }: Reading, importOptions: ImportOptions): ImportOptions {
   if (importOptions.names === undefined || recipe.series.size > 0) return importOptions;
   return {

@@ -1,4 +1,8 @@
-/** Decides which columns name a series, which hold its values, and which mark their quality. */
+/**
+ * Assigns roles to the columns of an imported file, and adds them to the `Plan` for reading it. *Key* columns identify a row's machine or
+ * sensor, and are chosen from candidates called labels. Value columns hold the readings, and quality columns say whether a reading is good.
+ * If a key is doubtful, the owner is asked.
+ */
 
 import { say } from '../../../base/sentence.ts';
 import { STATE } from '../../fields/quality.ts';
@@ -13,19 +17,22 @@ import { type CodeCounts, markIn, qualitiesOf } from './quality.ts';
 import { isValueName, seriesOf, unfoldedSeries, unitName } from './series.ts';
 import { withSeriesUnits } from './unit-columns.ts';
 
-/** Historians export these numbers beside the value. */
+/** Internal columns that process historians export next to the value. They are not measurements. */
 const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|annotated|time_ms)$/i;
 
 /** What a pass over the whole file adds to the sample. */
 interface Survey {
   /** Rows with what the sample lacks: a label, or the numbers of a column. */
   readonly rows: readonly (readonly string[])[];
-  /** Stretches of rows in which labels may take turns. */
+  /** Windows of rows in which several machines may alternate. */
   readonly windows: readonly (readonly (readonly string[])[])[];
   readonly codes: ReadonlyMap<number, CodeCounts>;
 }
 
-/** @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT` */
+/**
+ * Completes a plan with the columns' roles. Without `survey`, only the sample from the start of the file is used.
+ * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
+ */
 export function withRoles(
   source: RowSource,
   base: Omit<Plan, 'series' | 'labels' | 'faint' | 'qualities'>,
@@ -47,7 +54,7 @@ export function withRoles(
   const values = series === null ? free.filter((column) => !names.has(column)) : (series.values ?? [series.value]);
   const qualities = qualitiesOf(surveyed, values, options, survey?.codes);
   if (series?.values === undefined) return { ...plan, series: withSeriesUnits(layout, series), qualities };
-  // A status may also hold the state of the machine, so it stays.
+  // Pure quality columns do not become series. A status column does, because it may also hold the machine's state.
   const marks = new Set(qualities.filter(({ role, scheme }) => role === 'quality' && scheme !== 'data').map(({ column }) => column));
   return { ...plan, series: { ...series, values: series.values.filter((column) => !marks.has(column)) }, qualities };
 }
@@ -77,7 +84,7 @@ function seriesIn(
   const measured = others.filter((column) => isData(column) && isNumeric(column));
   const shared = { keys, unit, ...(found.doubtful.length > 0 && { doubtful: found.doubtful }) };
   if (long !== null) {
-    // In `time, device, state, temperature`, the state is one value among others. Home Assistant calls its only value so.
+    // Home Assistant names its only value column `state`. But in `time, device, state, temperature`, the state is one value among several.
     const isState = /^state$/i.test(layout.names[long.value] ?? '') && !keys.some((key) => /entity/i.test(layout.names[key] ?? ''));
     if (!(isState && measured.length > 0 && (isDetected || isChosen) && options.value === undefined))
       return { ...shared, value: long.value };

@@ -1,4 +1,7 @@
-/** Detects tables in long format, which have one row per sensor and time. */
+/**
+ * Detects imported tables in long format, such as `time, sensor, value`, which have one row per sensor and time.
+ * The columns that identify the sensor are called *keys*. Each sensor becomes a column of the dataset, and this file also chooses its name.
+ */
 
 import { keyOf } from '../../fields/keys.ts';
 import { titleWithoutUnit } from '../../units/titles.ts';
@@ -27,10 +30,10 @@ export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|
 /** The standard columns of an InfluxDB export. All other columns are treated as tags, which help to identify the sensor. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
-/** Whether a name says nothing about what is measured. */
+/** Whether a column has a generic name such as `Value`, which does not say what is measured. */
 export function isValueName(name: string): boolean {
   const { word, isValue } = keyOf(titleWithoutUnit(name));
-  // `Object Value` stands beside `Object Name`.
+  // A name such as `Object Value` is generic too, because `Object Name` then says what is measured.
   if (word.endsWith('value') && keyOf(word.slice(0, -'value'.length)).label === 'quantity') return true;
   return (isValue && word !== 'v') || (valueName.test(word) && word !== 'state') || /^((real|iptrend)value|(ist|prozess)wert)$/.test(word);
 }
@@ -61,7 +64,10 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   return null;
 }
 
-/** `unfoldedRows` puts the sensor, the value and the unit into the last three columns. Only `fileKeys` follow them. */
+/**
+ * Returns the columns of a table that `unfoldedRows` has converted to long format.
+ * Sensor, value and unit are its last three columns, apart from `fileKeys`.
+ */
 export function unfoldedSeries(layout: Layout, fileKeys: readonly number[] = []): SeriesColumns {
   const width = layout.width - fileKeys.length;
   return { keys: [...fileKeys, width - 3], value: width - 2, unit: width - 1, isUnfolded: true };
@@ -87,7 +93,10 @@ export function sensorOf(cells: readonly string[], series: SeriesColumns): strin
   return series.values === undefined ? labelIn(cells, series) : (cells[0] as string);
 }
 
-/** If a row has several values, `eachRow` visits each as a pair of its sensor and its cell. */
+/**
+ * Returns the index of a column's cell in the rows that `eachRow` passes on.
+ * If a file's row has several values, `eachRow` passes each as the pair [sensor, cell].
+ */
 export function cellIndexOf({ series }: Plan, position: number): number {
   return series?.values === undefined ? position : 1;
 }

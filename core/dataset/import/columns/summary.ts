@@ -1,4 +1,8 @@
-/** Collects statistics about the cells of one column. */
+/**
+ * Collects statistics about one column while the import reads a file: its numbers, texts, units and missing cells.
+ * They later decide the column's type. *Sentinels*, numbers such as -999 that may stand for a missing value, are counted separately until
+ * the range of the other values is known.
+ */
 import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
 import { OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
 import { ownText } from '../formats/records.ts';
@@ -14,7 +18,9 @@ export interface Word {
   count: number;
 }
 
-/** Marks the last bits of each sentinel's whole part. This rules out nearly all readings, much quicker than the set does. */
+/**
+ * A quick filter before the lookup in `SENTINELS`, indexed by the low 16 bits of a value's whole part. It rules out nearly all readings.
+ */
 const SIEVE_MASK = 0xffff;
 const sieve = new Uint8Array(SIEVE_MASK + 1);
 for (const value of SENTINELS) sieve[value & SIEVE_MASK] = 1;

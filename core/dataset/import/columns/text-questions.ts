@@ -1,4 +1,7 @@
-/** Asks about text that looks as if it should be numbers. Such a column would be sold as text, and would meet no numeric condition. */
+/**
+ * Builds the questions that the import asks the owner about text columns that probably should be numbers.
+ * Without a correction, such a column would be sold as text, and could not meet a buyer's numeric conditions.
+ */
 import { say } from '../../../base/sentence.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';

@@ -1,4 +1,7 @@
-/** Finds the columns whose cells give the unit of another column. */
+/**
+ * Finds the columns of an imported file whose cells give the unit of another column, as in `time, value, unit`.
+ * It then works out which number column each of them describes.
+ */
 import { fitsQuantity, mayBeLabel } from '../../units/quantities.ts';
 import { isUnit } from '../../units/spelling.ts';
 import type { Layout, SeriesColumns } from '../plan.ts';
@@ -17,7 +20,7 @@ function areUnits(name: string, cells: readonly string[], measured: string): boo
   return unitWord.test(name) || cells.some(isSure);
 }
 
-/** Gives a table with one value in each row its column of units, if that column has an unusual name. */
+/** Finds the unit column of a table with one row per sensor and time by its cells, if its name was not recognised. */
 export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns | null): SeriesColumns | null {
   if (series === null || series.unit >= 0) return series;
   const unit = names.findIndex((name, column) => {
@@ -28,7 +31,7 @@ export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns
   return { ...series, unit };
 }
 
-/** The cells of a column of units count among the statements about the unit of a number column. */
+/** Adds the units in each unit column to the `stated` units of the number column that it describes. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   const describedBy = describerOf(columns);

@@ -1,6 +1,8 @@
 /**
- * Decides the unit of each number column (docs/spec/import.md, "Units").
- * Invariant: only the owner's option replaces a unit that the file gives. A doubt is a question, and leaves the column unconverted.
+ * Decides the unit of each number column in an imported file (docs/spec/import.md, "Units"). The file may state several units, or an
+ * ambiguous one such as `g`. The import options may name another, for example from a preset, the saved settings of an earlier import.
+ * Invariant: only the owner's option replaces a unit that the file gives.
+ * Any doubt becomes a question for the owner, and leaves the column unconverted.
  */
 
 import { type LocalizedText, listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
@@ -17,7 +19,7 @@ import { isAmong } from './renaming.ts';
 const NAMES_SHOWN = 3;
 const EITHER = ' or ';
 
-/** What is reported about one column. Columns with the same `group` share one sentence. */
+/** A column's unit, and what to report about it. `words` builds the sentence, which columns with the same `group` share. */
 interface Finding {
   readonly unit: string | null;
   readonly group?: string;
@@ -68,7 +70,7 @@ export function fileUnitOf(column: ColumnRecipe): string {
 
 /** Returns the options for a preset. Each chosen unit then applies only to files that say the same as this one. */
 export function optionsForLater({ recipe }: Reading, given: ImportOptions): ImportOptions {
-  // A kept burst would leave out the other bursts of later files.
+  // Do not save the choice of a burst (one recording within a file), because later files would lose their other bursts.
   const { burst: _, ...importOptions } = given;
   if (importOptions.units === undefined) return importOptions;
   const columns = recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns;
@@ -138,7 +140,7 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
   };
 }
 
-/** Returns one sure spelling for each meaning of a spelling. */
+/** Returns an unambiguous spelling for each possible meaning of a unit. */
 function choicesOf(spelling: string, title: string): readonly string[] {
   const { unit, fraction } = withoutFraction(spelling);
   const { meanings } = readUnit(unit, title);

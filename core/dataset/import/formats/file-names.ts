@@ -1,4 +1,7 @@
-/** What the name of a file says about its content. */
+/**
+ * Interprets the names of files to import. The ending shows whether a file is data or an archive.
+ * The rest shows which files belong together, such as the daily files of one sensor, and whether a file is a corrected version.
+ */
 
 /** The file extensions of data files. */
 export const dataEndings: readonly string[] = 'csv tsv txt dat lvm cnv lp log json jsonl ndjson xlsx xlsm parquet'.split(' ');
@@ -28,7 +31,10 @@ const STAMP =
 const REVISION =
   /(?<=[-_ .(])(?:corr(?:ected|ection)?|fix(?:ed)?|new|neu|final|updated?|revised|korr(?:igiert|ektur)?|copy|kopie|rev\d*)(?![\p{L}\d])|\(\d+\)/giu;
 
-/** Returns what a file is about: its name without the ending, dates, and words such as `corrected`. Days of one sensor get one subject. */
+/**
+ * Returns a file's subject: its name without the ending, dates, and words such as `corrected`.
+ * The daily files of one sensor have the same subject.
+ */
 export function subjectOf(file: string): string {
   const rest = withoutEnding(file).replace(STAMP, '').replace(REVISION, '');
   return rest.replace(/([-_ ./])[-_ ./]+/g, '$1').replace(/^[-_ ./]+|(?:[-_ ./]|\(\))+$/g, '');

@@ -1,6 +1,7 @@
 /**
- * Finds the records in a JSON text without parsing the whole text.
- * The records are the elements of the longest list, or the lines of a JSON Lines file.
+ * Reads the rows of a JSON file for the import.
+ * The records are the elements of the longest list, or the lines of a JSON Lines file, and are streamed without parsing the whole text.
+ * JSON that is organised by columns, as pandas can write it, is parsed as a whole by `columnLists`.
  */
 
 import { requireFilled, requireReadable } from '../width.ts';

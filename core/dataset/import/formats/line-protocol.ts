@@ -1,4 +1,7 @@
-/** Reads a file in InfluxDB's line protocol. Each value becomes one row. */
+/**
+ * Imports a file in InfluxDB's line protocol, in which each line (a "point") has a measurement, tags, fields and a time.
+ * Each field becomes one row, with the columns time, measurement, field and value.
+ */
 import { say } from '../../../base/sentence.ts';
 import type { Row, RowSource } from '../plan.ts';
 import { noPoint } from '../refusals.ts';
@@ -18,7 +21,7 @@ export function isLineProtocol(beginning: string): boolean {
 /** Converts points to rows. `lines` must supply each line as a single cell. @throws AppError `DATASET_CSV_MALFORMED` */
 export function pointRows(lines: RowSource): RowSource {
   const reader = new PointReader({ isLenient: true });
-  // The order of tags has no meaning, so a series keeps its first spelling.
+  // The same tags may appear in any order, so we name each series as its first line spells it.
   const spellings = new Map<string, string>();
   const unfold =
     (sink: RowSink): RowSink =>

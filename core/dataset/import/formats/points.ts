@@ -1,10 +1,14 @@
 /**
  * Parses InfluxDB's line protocol, such as `home,room=kitchen temp=21.5,co=3i 1706601600000000000` (docs/spec/sources.md).
- * A line is taken whole or not at all. The work grows linearly with the length of the text.
+ * Each line is a *point*: a key (a measurement with tags), some fields, and an optional time. Each field of a key becomes a series.
+ * A line is accepted entirely or not at all, and the work grows linearly with the length of the text.
  */
 import type { About, ReadingSink, ReadingValue, SeriesName } from '../../readings/readings.ts';
 
-/** The number of decimal places of a second. A negative number is the length of the unit in seconds. */
+/**
+ * The units of timestamps, each as its number of decimal places of a second.
+ * For minutes and hours, the value is the unit's length in seconds, negated.
+ */
 const precisions = {
   nanosecond: 9,
   ns: 9,
@@ -100,7 +104,8 @@ function aboutLine(text: string, start: number): About {
 
 function timeOf(digits: string, { precision, nowMs }: PointOptions): { ms: number; ns: number } {
   if (digits === '') return { ms: nowMs, ns: 0 };
-  // Since 2001, a time has 10, 13, 16 or 19 digits. A number of another length may count from the machine's start.
+  // Guess the precision from the length: since 2001, a Unix time has 10, 13, 16 or 19 digits.
+  // Any other number may count from the machine's start, so it is not used as a time.
   if (precision === 'auto' && !/^[1-9]\d{9}(?:\d{3})*$/.test(digits)) return { ms: 0, ns: 0 };
   const places = precisions[precision] ?? digits.length - 10;
   if (places <= 3) return { ms: Number(digits) * (places < 0 ? -places * 1000 : 10 ** (3 - places)), ns: 0 };
@@ -108,7 +113,10 @@ function timeOf(digits: string, { precision, nowMs }: PointOptions): { ms: numbe
   return { ms: Number(digits.slice(0, 3 - places)), ns: Number(digits.slice(3 - places)) * (places === 6 ? 1000 : 1) };
 }
 
-/** The public fields describe the last point. Its arrays are reused, so they can be longer than the point. */
+/**
+ * Parses one line at a time. The public fields describe the last point.
+ * The arrays are reused, so they can have more entries than that point has fields.
+ */
 export class PointReader {
   at = 0;
   key: Key | null = null;
@@ -225,7 +233,10 @@ export class PointReader {
   }
 }
 
-/** The origin holds what the name leaves open: the names of the tags, and where each part of the name ends. */
+/**
+ * Parses a measurement with its tags, or returns null if they are malformed.
+ * Different keys can give the same series name, so `origin` records what distinguishes them: the tags' names, and the length of each part.
+ */
 function parseKey(raw: string): Key | null {
   const head = /^(?:[^\\,]|\\.)*/s.exec(raw)?.[0] ?? '';
   const tags: [name: string, value: string][] = [];

@@ -1,4 +1,7 @@
-/** Splits text into rows of cells. Supports any delimiter, and columns aligned with spaces. */
+/**
+ * The CSV parser of the import.
+ * It splits streamed text into rows of cells, and supports any delimiter, quoted cells, and columns aligned with spaces.
+ */
 import { rowTooLong, unclosedQuote } from '../refusals.ts';
 
 /** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
@@ -10,7 +13,7 @@ export const ALIGNED = ' ';
 const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
-/** Enough for a piece of a file, and the unfinished row before it. */
+/** The longest text for the fast path. It is enough for one piece of a file and the unfinished row before it. */
 const PLAIN_LENGTH_MAX = 1 << 16;
 const encoder = new TextEncoder();
 
@@ -38,7 +41,7 @@ export class RecordSplitter {
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
-    // `+` would give a string of two parts, whose characters are slower to read.
+    // `join` gives a flat string. With `+`, V8 would build a rope, whose characters are slower to read.
     let text = [this.#rest, piece].join('');
     // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
     const held = text.endsWith('\r') ? '\r' : '';
@@ -87,7 +90,7 @@ export class RecordSplitter {
   /** Passes each complete row to the sink. Returns the offset at which the remaining text starts. */
   #split(text: string): number {
     const delimiter = this.#delimiter;
-    // The positions of the next delimiter and quote outlast a row. Otherwise each row without one would search the rest of the text.
+    // Remember the positions of the next delimiter and quote across rows. Otherwise each row without one would search the rest of the text.
     let next = -1;
     let quote = -1;
     let row = 0;

@@ -1,4 +1,7 @@
-/** Recognizes the formats of measuring programs that are not read, and says how to export each as a table. */
+/**
+ * Recognises the measurement formats and archives that Vouchsafe cannot import, by their first bytes or their file ending.
+ * The error can then name the format, and tell the user which programs export it as CSV.
+ */
 
 import type { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -9,7 +12,7 @@ interface Format {
   readonly name: string;
   /** Matches the first bytes, read as Latin-1. */
   readonly magic?: RegExp;
-  /** An ending counts only for a binary file. */
+  /** The file endings, separated by spaces. They are consulted only for a binary file. */
   readonly endings: string;
   readonly programs: string;
 }
@@ -59,7 +62,9 @@ export function isNamedAsMeasurement(file: string): boolean {
   return formatNamed(file) !== undefined;
 }
 
-/** @param head the first bytes of the file, read as Latin-1 */
+/**
+ * Returns the error for a known, unsupported format, or null for any other file. @param head the first bytes of the file, read as Latin-1
+ */
 export function formatRefusal(file: string, head: string): AppError | null {
   const format = formats.find(({ magic }) => magic?.test(head)) ?? (head.includes('\0\0') ? formatNamed(file) : undefined);
   if (format !== undefined)

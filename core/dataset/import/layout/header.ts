@@ -1,4 +1,8 @@
-/** Finds the column names and units among the rows above the data. */
+/**
+ * Finds the column names and units of an imported file among the rows above its data.
+ * Those rows may also hold titles, a logger's settings, or *properties* of the columns, such as `Gain,1,10`.
+ * Throughout this file, `classes` says what each column of the data mostly holds: numbers, times or text.
+ */
 
 import { isUnit } from '../../units/spelling.ts';
 import { unitInCell, unitInName } from '../../units/titles.ts';
@@ -23,7 +27,7 @@ interface Header {
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
-  // `Time,V` is a row of names, unless the names stand above it.
+  // A row such as `Time,V` counts as names, and not as units, unless there is a row of names above it.
   const isUnits = (row: Row) =>
     isUnitRow(row, classes) &&
     (!isTitled(row, classes) ||
@@ -41,11 +45,13 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
-    // Above elapsed times, a line such as `Time, 09:00:00` gives the start.
+    // Prefer a row that names the time column.
+    // Above elapsed times, a line such as `Time, 09:00:00` does not count, because it gives the start time.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
   const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
-  // Below a complete row of names, a row with a label such as `Gain` describes the columns. A row with holes continues the names.
+  // Find a complete row of names. Rows below it are not the header: one with a label such as `Gain` describes the columns, and one with
+  // empty cells only continues the names.
   const whole = candidates.find(
     (row) =>
       isTitled(row, classes) && !hasHole(row) && !isUnits(row) && row.cells.every((cell) => classOf(cell) !== 'time') && !isProperty(row),
@@ -83,6 +89,10 @@ function distinctCount({ cells }: Row): number {
   return new Set(cells.filter((cell) => cell !== '')).size;
 }
 
+/**
+ * Chooses the rows with the names, the units and the group titles.
+ * `userChoice` overrides the row of names, and null means that the file has none.
+ */
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
   const width = classes.length;
   // A row that is wider than the table is assumed to be a title.

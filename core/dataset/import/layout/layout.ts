@@ -77,7 +77,7 @@ function regularity(all: readonly Row[]): number {
   if ((regular[0]?.cells.length ?? 0) < 2) return 0;
   const filled = bodyOf(regular)
     .slice(-50)
-    // In `08:00:00 250,5`, a space may stand before a number with a decimal comma.
+    // Treat a cell such as `08:00:00 250` as text. It results from wrongly splitting `08:00:00 250,5` at its decimal comma.
     .flatMap((row) => row.cells.map((cell) => (/:\d\d \d+$/.test(cell) && !/\p{L}/u.test(cell) ? 'text' : classOf(cell))))
     .filter((kind) => kind !== 'empty');
   const typed = filled.filter((kind) => kind !== 'text').length / Math.max(1, filled.length);
@@ -154,7 +154,7 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
   const stacked = stackedNames(clean, headerLine ?? 0, others);
   const timeUnit = timeUnitBelow(between.map(({ cells }) => cells[0] ?? ''));
-  // Each table of the file repeats the labels above its own time column.
+  // If tables stand side by side, each repeats the first column's name above its own time column, so those columns get the same unit.
   const timeUnits = clean.map((name) => (name === clean[0] ? timeUnit : null));
   return {
     width,
@@ -241,7 +241,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
   if (start < 0) return 0;
   const time = classes.indexOf('time');
-  // Numbers above the name of the time column describe the channels, as in `,,Channel,1,2`.
+  // Skip rows of numbers above the name of the time column, because they describe the channels, as in `,,Channel,1,2`.
   const next = rows.findIndex(({ cells }, place) => place >= start && Boolean(cells[time]));
   const timed = rows.findIndex((row, place) => place >= next && classOf(row.cells[time] ?? '') === 'time');
   if (!isHeaderKnown && next > start && timed > next && timeName.test(rows[timed - 1]?.cells[time] ?? '')) start = timed;
@@ -249,7 +249,8 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
   const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
   const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
-  // Until its clock is set, a logger repeats one word in place of the time. The labels of properties do not repeat.
+  // Also include the rows from before a logger's clock was set, which repeat one word in place of the time.
+  // Labels such as `Gain` do not repeat.
   const isUnset = (place: number) => {
     const { cells } = rows[place] as Row;
     const repeats = [place - 1, place + 1].some((other) => Boolean(cells[time]) && rows[other]?.cells[time] === cells[time]);
@@ -257,7 +258,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   };
   while (start > 0 && (isData(rows[start - 1] as Row) || isUnset(start - 1))) start--;
   const end = afterProperties(rows, start, classes);
-  // A single such row at the top may be a header of numbers, which is a question.
+  // Do not skip a single labelled row at the very top. It may be a header of numbers, about which the user is asked.
   return end === 1 && !header ? start : end;
 }
 
@@ -271,7 +272,7 @@ export function isTotal(cells: readonly string[]): boolean {
 
 /** Removes totals, remarks and repeated headers from the sample. */
 function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
-  // A column may begin with zeros in place of its times.
+  // Keep rows with a time even if the column looked numeric, because it may begin with zeros in place of its times.
   const isTimedLater = (row: Row) =>
     !classes.includes('time') && comparison(row, classes).same > 0 && row.cells.some((cell) => classOf(cell) === 'time');
   const data = rows.filter((row) => (agrees(row, classes) || isTimedLater(row)) && !isTotal(row.cells));

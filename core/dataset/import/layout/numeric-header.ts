@@ -1,4 +1,7 @@
-/** Detects a header that consists of numbers, such as depths, wavelengths or channel ids. */
+/**
+ * Detects that the first row of an imported table is a header although it consists of numbers, such as depths, wavelengths or channel ids.
+ * The sign is that its numbers do not fit the columns below them.
+ */
 import { classOf } from '../columns/cell-class.ts';
 
 /** The minimum number of data rows needed to estimate the usual range of a column. */

@@ -1,4 +1,7 @@
-/** Recognizes rows between the header and the data that describe the columns, such as `Gain,1,10`. Their first cell is a label. */
+/**
+ * Recognises the *property rows* of an imported file, so that they are not read as data.
+ * They lie between the header and the data, and describe the columns, such as `Gain,1,10`. Their first cell is a label.
+ */
 import { type CellClass, classOf } from '../columns/cell-class.ts';
 import type { Row } from '../plan.ts';
 
@@ -19,7 +22,8 @@ export function afterProperties(rows: readonly Row[], start: number, classes: re
   if (count <= 0) return start;
   const labels = first.slice(0, count);
   const below = first.slice(count);
-  // A word such as `ERR` in place of a reading repeats, and a column that counts upwards has no such words.
+  // Distinguish labels from words such as `ERR` that replace a reading.
+  // Such words repeat, and do not occur in a column whose numbers only rise.
   if (new Set(labels).size < count || labels.some((label) => below.includes(label))) return start;
   const values = below.filter((cell) => classOf(cell) === 'number').map((cell) => Number(cell.replace(',', '.')));
   const isAxis = values.length > 2 && values.every((value, place) => place === 0 || value > (values[place - 1] as number));

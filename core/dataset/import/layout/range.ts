@@ -1,4 +1,4 @@
-/** Parses cell ranges in spreadsheet notation. */
+/** Parses cell ranges in spreadsheet notation, such as `B3:F200`, with which the user limits an import to one part of a file. */
 
 /** Lines are numbered from 1, and columns from 0. All bounds are inclusive. */
 export interface Range {

@@ -1,6 +1,6 @@
 /**
- * Reads the header of a recorder. Its last row names the time columns, and the rows above it describe the channels.
- * Each of those rows has a label, such as `Tag` or `Unit`, above one of the time columns.
+ * Reads the multi-row header that industrial data recorders write. Its last row (`foot`) names the time columns, and the rows above it
+ * describe the measuring channels. Each of those rows has a label, such as `Tag` or `Unit`, above one of the time columns.
  */
 import { isUnit } from '../../units/spelling.ts';
 import { unitInCell } from '../../units/titles.ts';
@@ -16,8 +16,9 @@ interface RecorderHeader {
 }
 
 /**
- * Returns null for other headers, and if `found` already names all columns properly. Presets and series depend on such names.
- * @param found the row that looks most like names
+ * Returns the names and units of a recorder's header, or null for any other header. It also returns null if `found` already names all
+ * columns properly, because saved import settings and existing series depend on those names. @param found the row that looks most like
+ * names
  */
 export function recorderHeader(above: readonly Row[], classes: readonly CellClass[], found: Row | null): RecorderHeader | null {
   const foot = above.at(-1);

@@ -1,4 +1,8 @@
-/** Joins the tables that stand below each other in a file, such as a small table for each meter and day. */
+/**
+ * Prepares the joining of tables that follow each other in one imported file, such as a small table for each meter and day.
+ * Each table becomes a `Piece`: its lines, how to read its times, and the names that its columns get in the joined table.
+ * Tables that overlap in time get different column names. unfolded-rows.ts does the joining.
+ */
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Row, RowSource, TimePlan } from '../plan.ts';
 import { planOf } from '../rows/rows.ts';
@@ -53,7 +57,7 @@ async function plansOf(source: RowSource, tables: readonly FoundTable[], importO
     const sample = line >= (models[next]?.dataLine ?? line) ? samples[next] : undefined;
     if (sample !== undefined && sample.length < SAMPLE_ROWS / 5) sample.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
-  // The numbers of lines differ from table to table.
+  // Drop the options that give line numbers, because these differ from table to table.
   const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = importOptions;
   return new Map(models.map(({ header }, place) => [header, planOf({ ...source, first: samples[place] ?? [], last: [] }, shared)]));
 }

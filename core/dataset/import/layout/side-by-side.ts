@@ -1,4 +1,8 @@
-/** Handles tables that stand side by side, each with its own time column. The cells of one line then belong to different times. */
+/**
+ * Handles an imported file whose tables stand side by side, each with its own time column, as in `Pump time, Pump flow, Fan time, Fan
+ * speed`. The cells of one line then belong to different times. Each table is described by a `Piece`.
+ * The user can join the tables by time, read only one, or keep the lines as they are.
+ */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { timeName } from '../columns/cell-class.ts';
 import { layoutDecisions } from '../decisions.ts';
@@ -17,7 +21,7 @@ export interface Sides {
   readonly isSure: boolean;
 }
 
-/** Returns the column at which a table's time begins. A date that several tables share stands apart, and does not count. */
+/** Returns the index of a table's first time column. A separate date column that several tables share does not count. */
 function firstOf({ parts }: TimePlan): number {
   const columns = parts.map(({ column }) => column).toSorted((left, right) => right - left);
   return columns.find((column) => !columns.includes(column - 1)) ?? 0;

@@ -1,4 +1,7 @@
-/** Builds the column names from a header of several rows, such as `Temp,Temp` above `min,max`. */
+/**
+ * Builds the column names of an imported file whose header has several rows.
+ * For example, `Temp,Temp` above `min,max` gives `Temp min` and `Temp max`.
+ */
 import { classOf } from '../columns/cell-class.ts';
 import { columnsNamed } from '../columns/header-index.ts';
 import type { Row } from '../plan.ts';

@@ -1,4 +1,7 @@
-/** Finds the tables that stand below each other in a file. */
+/**
+ * Finds the tables that follow each other in one imported file. The finder watches for gaps in the data rows, such as empty lines or text.
+ * A gap starts a new table if it has a different header or title, or if the times after it overlap the previous table.
+ */
 
 import { classOf, timeName } from '../columns/cell-class.ts';
 import { ownText } from '../formats/records.ts';
@@ -36,7 +39,7 @@ const ABOVE_MAX = 50;
 const HASH = 0x23;
 const NINE = 0x39;
 const scanner = new TimeScanner();
-/** Matches the parts of a title that change although the table goes on. */
+/** Matches the parts of a title that can change within one table, such as dates and page numbers. */
 const passing =
   /\d{1,4}[-./年]\d\d?[-./月]\d{1,4}日?|T?\d\d?:\d\d[\d:.]*(?: ?[AP]M)?|(?:page|seite|day|tag|week|woche) \d+(?![-./\d])(?: ?(?:of|von|\/) ?\d+)?|continued|fortsetzung|for \d+ hours|\b(?:mon|tues|wednes|thurs|fri|satur|sun)day\b/gi;
 

@@ -1,4 +1,8 @@
-/** Decides what is read of a file that has several tables below each other. Also limits the rows to a range of cells. */
+/**
+ * Decides what to import from a file that has several tables below each other.
+ * The user can choose one table by its number, join all tables by time (`all`), or read all rows as one table (`none`).
+ * Without a choice, we suggest one and ask. This file also limits an import to a range of cells.
+ */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import type { RowSink } from '../formats/records.ts';
@@ -69,8 +73,8 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
 }
 
 /**
- * Tables are joined if a header recurs, unless they continue each other. Otherwise they are unrelated, and the largest is read.
- * A chosen header line selects its table.
+ * Suggests what to read. Tables that continue each other are read as one. Otherwise a header line that the user has chosen selects its
+ * table, and tables with a recurring header are joined. Of unrelated tables, the largest is read.
  */
 function suggestion(
   tables: readonly FoundTable[],

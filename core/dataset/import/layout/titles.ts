@@ -54,7 +54,10 @@ function momentsIn({ titles }: Titled): readonly { readonly label: string; reado
   });
 }
 
-/** Returns the earliest time in the titles that is not said to be another event. It counts only if the owner chooses the time column. */
+/**
+ * Guesses the start: the earliest time in the titles that is not labelled as another event, such as the end.
+ * The guess is used only if the owner chooses the time column.
+ */
 export function likelyStartOf(layout: Titled, { dateOrder }: ImportOptions, isEuropean: boolean): Start | null {
   const starts = momentsIn(layout).flatMap(({ label, text }) =>
     otherEvent.test(label) ? [] : (startIn([text], dateOrder, isEuropean) ?? []),

@@ -1,6 +1,7 @@
 /**
- * Joins tables that have their own times, whether they stand side by side or below each other.
- * Each value becomes a row with its time and the name of its column. The import then puts values of the same time into one row.
+ * Joins several tables of one imported file that each have their own times, whether they stand side by side or below each other.
+ * The tables are *unfolded* into long format: each value becomes a row `time, sensor, value, unit`, in which the sensor is its column's
+ * name. The import later puts all values of the same time into one row.
  */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
@@ -30,7 +31,7 @@ export interface Piece {
 
 const SAMPLE_MAX = 5000;
 
-/** @param pieces in the order of their lines */
+/** Returns the unfolded rows of all tables. @param pieces the tables, in the order of their lines */
 export function unfoldedRows(source: RowSource, pieces: readonly Piece[], importOptions: ImportOptions): RowSource {
   const [model] = pieces as [Piece];
   const shapeOf = (piece: Piece) => {
@@ -93,7 +94,7 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   };
 }
 
-/** A column of quality describes only the values of its own table. */
+/** Returns the filter that removes one table's bad values. A quality column applies only to the values of its own table. */
 function gapsOf({ plan, names }: Piece, levels: Gaps['levels'] = new Map()): Gaps {
   const own = plan.qualities.filter(({ column }) => names.has(column));
   const qualities = own.map((each) => ({ ...each, targets: each.targets.filter((column) => names.has(column)) }));
@@ -136,7 +137,7 @@ function writerOf(piece: Piece, isAsWritten: boolean, sink: RowSink): (cells: re
   const [date, clock] = time.parts[1]?.part === 'clock' ? time.parts.map(({ column }) => column) : [];
   let above = '';
   return (row, line) => {
-    // A date may stand only in the first row of its day.
+    // Reuse the last date, because some files write it only in the first row of each day.
     if (date !== undefined && row[date]?.trim()) above = row[date];
     const cells = date !== undefined && row[clock as number]?.trim() ? row.with(date, above) : row;
     const hasTime = reader.readOther(cells, zone) === 'time';

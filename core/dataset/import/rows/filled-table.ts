@@ -1,4 +1,7 @@
-/** Fills a table with the cells of a file, in blocks of rows. A block is in memory only while it is being filled. */
+/**
+ * Converts the rows of an inspected file into the cells of a stored table, sorted by time. The `Recipe` from the inspection says how to
+ * read each column. The table is written in blocks of rows, and a block is in memory only while it is being filled.
+ */
 
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../../table/constants.ts';
 import type { Cells } from '../../table/exported.ts';
@@ -77,7 +80,7 @@ export async function fillTable(
     const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLong ? shared.first : row);
     if (time?.kind === 'number' && moment !== null) blocks.setInteger(timeIndex, time.integer(moment));
-    // The row may also have had no time in the file, so the count is an upper bound.
+    // Count the times that were dropped as outliers. The row may also have had no time in the file, so the count is an upper bound.
     if (moment === null && plan.realTimes !== undefined) addOutlier(outliers, timeIndex, row, false);
     if (isLong) {
       const found = bySensor.get(sensor);
@@ -144,7 +147,7 @@ class OpenBlocks {
   readonly #open: Block[] = [];
   #spare: Block | undefined;
   #rowsWritten = 0;
-  /** The block and the place in it of the row that was last reached. */
+  /** The block that contains the current row, and that row's index in it. */
   #block: Block = { cells: [], halves: [] };
   #at = 0;
 

@@ -1,4 +1,8 @@
-/** Reports the values that their quality has turned into gaps, and asks about the codes that leave a doubt. */
+/**
+ * Tells the owner what the quality columns of an imported file have caused. A value with a bad quality code counts as missing, and is
+ * called a *gap*. From the counts for each code (`CodeTally`), this file builds a sentence that reports the gaps, and questions about codes
+ * whose meaning is unclear.
+ */
 
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { restsAtZero } from '../../fields/placeholders.ts';
@@ -33,7 +37,7 @@ export function gapDecisions(plan: Plan, tallies: readonly CodeTally[]): Sentenc
   return [say`Number of values that count as missing because of their quality: ${gapCount(some)} (${namesOf(plan, some)}: ${codes}).`];
 }
 
-/** Finds the columns that are 0 while a machine stands still, and 1 while it runs. */
+/** Finds the status columns that are only on/off switches: 0 while the machine stands still, and 1 while it runs. They need no question. */
 function switchesIn({ qualities, layout }: Plan, tallies: readonly CodeTally[]): ReadonlySet<number> {
   const byColumn = Map.groupBy(tallies, ({ column }) => column);
   const isSwitch = ({ code, rows, zeros }: CodeTally) => code === '1' || code === '' || (code === '0' && zeros === rows);
@@ -44,7 +48,7 @@ function switchesIn({ qualities, layout }: Plan, tallies: readonly CodeTally[]):
   return new Set(switches.map(({ column }) => column));
 }
 
-/** Asks once about each code. Further codes are asked about when the first ones are answered. */
+/** Returns one question for each unclear code, up to a limit. The remaining codes are asked about once the first ones are answered. */
 export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Question[] {
   const switches = switchesIn(plan, tallies);
   const isOpen = ({ verdict, values, gaps }: CodeTally) => (verdict === 'unclear' && values > 0) || (verdict === 'fault' && values > gaps);

@@ -1,4 +1,8 @@
-/** Empties the cells that a column of quality marks as bad, and counts what one pass over the rows has met. */
+/**
+ * Applies the quality columns of an imported file to its rows, and counts each quality code. A value with a bad code is emptied, which
+ * makes it a *gap*. If the code is only doubtful, the value is emptied only if it is a placeholder, such as a 0 far from its series'
+ * *level*, the range of the other values.
+ */
 
 import { isPlaceholder, type Level, looksLikePlaceholder, restsAtZero } from '../../fields/placeholders.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
@@ -13,7 +17,7 @@ const ZERO = /^\s*0([.,]0*)?\s*$/;
 
 export class Gaps {
   readonly tallies: CodeTally[] = [];
-  /** The values whose fate depends on the level of their series, each once. */
+  /** The distinct values that may be placeholders, depending on the level of their series. */
   readonly doubted = new Map<string, DoubtedValue>();
   /** The levels of the rows that were passed to {@link survey}. */
   readonly levels = new Map<string, Level>();
@@ -27,18 +31,21 @@ export class Gaps {
     this.#targets = [...new Set(plan.qualities.flatMap(({ scheme, targets }) => (scheme === 'data' ? [] : targets)))];
   }
 
-  /** Returns the row without its bad values. Notes the code of each value that stays without being good in `inDoubt`. */
+  /**
+   * Returns the row with its bad values emptied.
+   * For each value that is kept although its code is not good, `inDoubt` receives the column and the code.
+   */
   apply(cells: readonly string[], inDoubt?: Map<number, string>): readonly string[] {
     let changed: string[] | undefined;
     for (const { quality, codes } of this.#columns) {
       const code = codeIn(cells[quality.column]);
       const tally = codes.get(code) ?? this.#begin(quality, codes, code);
       const first = cells[quality.targets[0] as number];
-      // The code beside an empty value does not show what is usual for a reading.
+      // Do not count the code of an empty value, because it does not show which code is usual for readings.
       if (quality.targets.length > 1 || first) tally.rows++;
       if (code === '0' && first && ZERO.test(first)) tally.zeros++;
       const { verdict } = tally;
-      // The value beside an alarm or a state is a reading, but does not show what is usual.
+      // A value with an alarm or a state as its code is a real reading, but must not count towards the normal level.
       if (inDoubt !== undefined && verdict === null && isJudging(quality) && code !== '' && code !== quality.usual)
         for (const target of quality.targets) inDoubt.set(target, code);
       if (verdict === null || verdict === 'good') continue;
@@ -59,7 +66,10 @@ export class Gaps {
     return changed ?? cells;
   }
 
-  /** Adds a row to {@link levels}. Each code that is not good has its own level, so one row with an unknown code changes the fate of no other. */
+  /**
+   * Adds a row to {@link levels}.
+   * Each code that is not good gets its own level, so a row with an unknown code does not affect how rows with other codes are judged.
+   */
   survey(written: readonly string[]): void {
     const inDoubt = new Map<number, string>();
     const cells = this.apply(written, inDoubt);
@@ -115,7 +125,10 @@ function isJudging({ scheme, role, isBesideValue }: QualityColumn): boolean {
   return scheme !== 'data' && role !== 'state' && (isBesideValue || role === 'quality');
 }
 
-/** A text in a series of numbers is no reading. A 0 is one if the other values beside its code lead up to it, as in an excursion. */
+/**
+ * Decides whether a doubtful value counts as missing. A text in a series of numbers does.
+ * A 0 is a real reading if the other values with its code come close to it, as when a temperature really drops.
+ */
 export function isGapAt({ series, code, value, verdict, rests }: Omit<DoubtedValue, 'isGap'>, levels: Plan['levels']): boolean {
   const good = levels?.get(series);
   const own = levels?.get(series + code);

@@ -1,4 +1,8 @@
-/** Joins several files into one source of rows. */
+/**
+ * Joins the files of one import, such as a logger's daily files, into one source of rows. The files are ordered by time, and their columns
+ * are matched by name. A file gets empty cells for the columns that it lacks, and its decimal mark and times are rewritten if necessary.
+ * Files that do not fit together are refused.
+ */
 
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
@@ -19,12 +23,12 @@ import { TimeReader } from '../time/reader.ts';
 import { eachRow, planOf } from './rows.ts';
 import { sharedTimeName, timeWriterOf } from './shared-time.ts';
 
-/** One of the files, with its cells in the columns of all files. */
+/** One of the files, with its cells rearranged into the columns of the joined table. */
 export interface JoinedFile extends Pick<RowSource, 'rows'> {
   readonly name: string;
-  /** Its place among the files as they were given. */
+  /** The file's index in the order in which the files were given. */
   readonly place: number;
-  /** The columns that it has. */
+  /** The columns of the joined table that this file has. */
   readonly columns: readonly number[];
   readonly sample: readonly (readonly string[])[];
 }
@@ -32,13 +36,19 @@ export interface JoinedFile extends Pick<RowSource, 'rows'> {
 export interface JoinedSource extends RowSource {
   readonly header: NonNullable<RowSource['header']>;
   readonly files: readonly JoinedFile[];
-  /** Set if a file has other units, or shares only its times. It then belongs to them only if it covers the same time. */
+  /**
+   * Set if a file has other units, or has only its time column in common with the others.
+   * The caller throws this error, unless the files cover the same time.
+   */
   readonly mismatch: AppError | null;
   /** Whether the files' time columns have become one, under one name. */
   readonly sharesTime: boolean;
 }
 
-/** Each row gets a cell for every column that its file lacks, so such files cost their number times the number of all columns. */
+/**
+ * The limit for missing columns, summed over all files.
+ * Each row gets a cell for every column that its file lacks, so the cost grows with files times columns.
+ */
 const LACKING_MAX = 5_000_000;
 const SAMPLE_ROWS_MIN = 100;
 const SAMPLE_ROWS_MAX = 50_000;
@@ -124,7 +134,7 @@ export function joinedRows(
   };
 }
 
-/** The samples of a year of files would make each detection slow. */
+/** Shortens a file's sample, because the full samples of a year of daily files would make each detection slow. */
 function thinned<Row>(sample: readonly Row[], files: number): readonly Row[] {
   return sample.slice(0, Math.max(SAMPLE_ROWS_MIN, SAMPLE_ROWS_MAX / files));
 }
@@ -137,7 +147,10 @@ export async function named<Result>(name: string, work: () => Promise<Result>): 
   }
 }
 
-/** Sensors and quality are found in the joined rows, because one file may lack their columns. */
+/**
+ * Plans how to read one file, without detecting sensors or quality columns.
+ * Those are detected in the joined rows, because a single file may lack their columns.
+ */
 export function ownPlan({ name, source }: NamedSource, { kinds: _, ...importOptions }: ImportOptions): Plan {
   try {
     return { ...planOf(source, { ...importOptions, ...asWritten }), zone: null };
@@ -152,7 +165,10 @@ export function joinedNames([first = [], ...others]: readonly (readonly string[]
   return [...first, ...new Set(others.flat().filter((name) => !known.has(name)))];
 }
 
-/** Only a name such as `Value` may have different units. It then gives one column for each. */
+/**
+ * Matches the files' columns by name.
+ * Columns with one name must have one unit, except for a generic name such as `Value`, which gives one column per unit.
+ */
 function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName: string | null) {
   const partIn = ({ time }: Plan, column: number) =>
     timeName === null ? -1 : (time?.parts.findIndex((part) => part.column === column) ?? -1);
@@ -195,7 +211,10 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
   return { parts, names, units, unitError: errors.values().next().value };
 }
 
-/** Files may differ only in a shared time, and in other columns that have a name of their own. Without times, they may not differ. */
+/**
+ * Throws if two files cannot be joined. They may differ only in time columns that are being merged, and in other columns with unique names.
+ * Files without times must have the same columns.
+ */
 function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
   if (part.plan.layout.names.join('\n') === model.plan.layout.names.join('\n')) return;
   for (const [one, other] of [
@@ -271,7 +290,7 @@ function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
   return (cells) => places.map((place) => (place === column ? timeOf(cells) : cellAt(cells, place)));
 }
 
-/** Reading an array at -1 is many times slower than this test. */
+/** Returns a cell, or an empty string for the index -1. Reading an array at -1 is many times slower than this test. */
 function cellAt(cells: readonly string[], place: number): string {
   return place < 0 ? '' : (cells[place] ?? '');
 }

@@ -1,4 +1,8 @@
-/** Handles joined files that cover the same time (docs/spec/import.md, "Several files"). */
+/**
+ * Handles an import of several files that cover the same time (docs/spec/import.md, "Several files"). The files may hold different
+ * `sensors`, one may be a `correction` of another, or the user may want to `keep` all rows. We suggest one of these from the file names,
+ * ask the user, and rearrange the rows accordingly. A file's subject is its name without ending and dates.
+ */
 
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { isValueName, labelIn, SERIES_MAX } from '../columns/series.ts';
@@ -40,12 +44,12 @@ export async function withOverlaps(
   const survey = { source, plan, spans: await spansOf(source, plan) };
   const qualities = new Set(plan.qualities.filter((each) => each.role === 'quality' && each.scheme !== 'data').map(({ column }) => column));
   const isMeasured = (column: number) => !qualities.has(column);
-  // `Value (bar)` and `Value (kW)` do not name their sensors.
+  // Generic columns such as `Value (bar)` and `Value (kW)` count as one quantity, because they do not name their sensors.
   const quantityOf = (column: number) => (isValueName(plan.layout.names[column] ?? '') ? 'value' : column);
   const values = new Map(source.files.map((file) => [file, new Set(valuesOf(plan, file).filter(isMeasured).map(quantityOf))]));
   const shares = (left: JoinedFile, right: JoinedFile) => [...(values.get(left) ?? [])].some((column) => values.get(right)?.has(column));
   const pair = overlapIn(survey.spans.values(), shares);
-  // A preset for one file per sensor also holds for sensors that happen to have no time in common.
+  // If the options say that each file is one sensor, that also applies to files that happen not to overlap.
   const areSensors = options.overlap === 'sensors' && new Set(source.files.map(({ name }) => subjectOf(name))).size > 1;
   if (areSensors) return changed(source, asSensors(survey, shares), () => [asSensorsDecision]);
   if (pair === undefined)
@@ -59,7 +63,7 @@ export async function withOverlaps(
 
 const asSensorsDecision = say`The files hold different sensors, which get their names from the files.`;
 
-/** The reports of a joined source grow while it is read, so they are not copied. */
+/** Returns `source` with some changes. `decisions` is a getter, because the source adds decisions while it is read. */
 function changed(
   source: RowSource,
   change: Partial<RowSource>,
@@ -76,9 +80,9 @@ function changed(
   };
 }
 
-/** The plan of all files settles the order of day and month, which one file may leave open. */
+/** Visits one file's rows with the plan of all files, because a single file may not show the order of day and month. */
 function eachRowOf(source: RowSource, plan: Plan, { rows, sample }: JoinedFile, visit: RowVisitor) {
-  // Each pass looks through its sample first, and the sample of all files grows with their number.
+  // Use only this file's sample. Each pass scans its sample first, and the combined sample grows with the number of files.
   const own = { ...plan, layout: { ...plan.layout, sample }, qualities: [] };
   return eachFileRow({ delimiter: source.delimiter, decisions: [], first: [], last: [], rows }, own, visit);
 }
@@ -128,14 +132,14 @@ function overlapIn(groups: Iterable<readonly Span[]>, counts: FileTest, share = 
   return undefined;
 }
 
-/** Only a name such as `corrected` is reason enough to leave values out. */
+/** Suggests how to treat the overlap. A correction discards values, so we suggest it only for a file with a name such as `corrected`. */
 function suggestionFor(survey: Survey, pair: Pair, shares: FileTest): (typeof overlaps)[number] {
   const subjects = new Map(survey.source.files.map((file) => [file, subjectOf(file.name)]));
   const differs: FileTest = (left, right) => subjects.get(left) !== subjects.get(right) && shares(left, right);
   if (new Set(subjects.values()).size > 1 && overlapIn(survey.spans.values(), differs, 0.5)) return 'sensors';
   const revision = pair.find(({ file }) => isNamedAsRevision(file.name));
   if (revision === undefined) return 'keep';
-  // A browser numbers every download of the same name, whatever it holds.
+  // A suffix such as `(1)` does not indicate a correction, because a browser adds it to any download with the same name.
   return /\(\d+\)/.test(revision.file.name) ? 'sensors' : 'correction';
 }
 

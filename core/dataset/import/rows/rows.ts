@@ -1,4 +1,7 @@
-/** Iterates over the data rows of a file. Skips titles, repeated headers, remarks and totals. */
+/**
+ * Iterates over the data rows of an imported file, and parses each row's time. Titles, repeated headers, remarks and totals are skipped,
+ * and counted in `RowNotes`. This file also derives the `Plan`, the settings for reading the file, from a sample of its rows.
+ */
 
 import { looksLikeTime } from '../columns/cell-class.ts';
 import { marksOf, notationsOf } from '../columns/decimal-marks.ts';
@@ -41,7 +44,7 @@ const noNotes = {
 
 /** Derives the reading settings from the sample and the user's options. @throws AppError `DATASET_EMPTY` */
 export function planOf(source: RowSource, given: ImportOptions): Plan {
-  // Unfolding has applied the options about the time already.
+  // For rows that `unfoldedRows` has produced, ignore the time options, because they were already applied.
   const { time: _, start: __, ...others } = given;
   const importOptions: ImportOptions = source.isUnfolded ? others : given;
   const layout =
@@ -97,7 +100,7 @@ export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promi
       isEmpty = false;
       visit([sensors[place] as string, cell], line, time);
     }
-    // A row of gaps keeps its time. Its key is that of no sensor.
+    // A row without any value must still contribute its time, so pass it on with a key that matches no sensor.
     if (isEmpty) visit([`-${sensors[0]}`, ''], line, time);
   });
 }
@@ -186,7 +189,7 @@ function filtered({ qualities, burst, series }: Plan, gaps: Gaps, visit: RowVisi
   if (qualities.length === 0 && burst === undefined) return visit;
   const tag = series?.keys[0];
   return (cells, line, time) => {
-    // WinCC logs its own starts and stops under tags such as `$RT_OFF$`.
+    // Skip the rows in which Siemens WinCC logs its own starts and stops, under tags such as `$RT_OFF$`.
     if (tag !== undefined && cells[tag]?.startsWith('$RT_')) return;
     if (burst === undefined || (time !== null && time.seconds >= burst[0] && time.seconds <= burst[1]))
       visit(gaps.apply(cells), line, time);

@@ -1,4 +1,7 @@
-/** Temporary storage for rows that are being sorted. */
+/**
+ * Temporary storage for sorting the rows of a large imported file (row-sorter.ts).
+ * The sorter appends batches of rows, and reads them back to merge them. `memoryScratch` is the implementation in memory.
+ */
 
 export interface Scratch {
   /** The number of bytes appended so far. */

@@ -1,4 +1,7 @@
-/** Gives files one time column if their own have different names, or if one has `Date` and `Time` where another has `Timestamp`. */
+/**
+ * Merges the time columns of files that are imported together. This is needed if the columns have different names, or if one file has
+ * `Date` and `Time` where another has `Timestamp`. Each file's `Plan` says how that file writes its times.
+ */
 import type { ImportOptions } from '../options.ts';
 import type { Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
@@ -8,13 +11,13 @@ function timeNamesOf({ layout, time }: Plan): readonly string[] {
   return time?.parts.map(({ column }) => layout.names[column] ?? '') ?? [];
 }
 
-/** Returns the name of the shared column. Returns null if the files need none, or if it could mix different things. */
+/** Returns the name of the merged column. Returns null if the files need none, or if merging could mix up unrelated columns. */
 export function sharedTimeName(plans: readonly Plan[], { time: chosen }: ImportOptions): string | null {
   const [model] = plans as [Plan];
   if ((chosen?.length ?? 1) > 1 || plans.some(({ time, layout }) => time === null || !layout.hasNames)) return null;
   const hasTimeOf = (plan: Plan, other: Plan) => timeNamesOf(other).every((name) => plan.layout.names.includes(name));
   if (plans.every((plan) => hasTimeOf(plan, model) && hasTimeOf(model, plan))) return null;
-  // A name may state the zone.
+  // Prefer the name from a file with a hint about its time zone, because the name may state that zone.
   const zoned = plans.filter(({ zoneHint }) => zoneHint !== null);
   const name = [...zoned, ...plans].map((plan) => timeNamesOf(plan).join(' ').trim()).find((each) => each !== '') ?? '';
   const isTaken = plans.some((plan) => plan.layout.names.includes(name) && !timeNamesOf(plan).includes(name));

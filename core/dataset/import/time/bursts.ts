@@ -1,4 +1,8 @@
-/** Finds bursts: dense samples, between pauses that are too long for a table to keep the samples' times apart. */
+/**
+ * Finds *bursts* in an imported file: runs of dense samples with long pauses between them.
+ * A stored table limits the step between two times, so with such pauses it must round the times, and the samples' times could become equal.
+ * The user is then offered to import each burst separately.
+ */
 
 import { say } from '../../../base/sentence.ts';
 import { SPREAD_MAX } from '../../table/constants.ts';
@@ -8,18 +12,21 @@ import type { Recipe } from '../recipe.ts';
 import { eachFileRow } from '../rows/rows.ts';
 import { isoTime } from './times.ts';
 
-/** The first and the last second. */
+/** The first and the last second of a burst. */
 type Burst = [first: number, last: number];
 
 const LISTED_MAX = 100;
 const BURSTS_MAX = 100_000;
 
-/** The list is empty if the rounding is small beside the steps between the rows. Only a file with rounded times is read again. */
+/**
+ * Returns the bursts, or an empty list if the rounding is small compared with the steps between the rows.
+ * The file is read again only if its times would be rounded.
+ */
 export async function burstsOf({ source, plan, times }: Recipe): Promise<readonly Burst[]> {
   const { kind, decimals } = timeStorage(times);
   if (kind !== 'time' || decimals === times.decimals) return [];
   const pauseMax = Math.floor(Number(SPREAD_MAX) / 10 ** times.decimals) - 1;
-  // No longer pause fits within one slot, so the rows may come in any order.
+  // Group the times into slots of `pauseMax` seconds. A longer pause cannot lie within one slot, so this works for rows in any order.
   const slots = new Map<number, Burst>();
   const last = { seconds: 0, nanos: 0 };
   let rows = 0;

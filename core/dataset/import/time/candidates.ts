@@ -1,4 +1,7 @@
-/** Chooses the time of a row if several columns hold times, and asks the user about the choice. */
+/**
+ * Chooses which column of an imported file gives the time of measurement, if several columns hold times. Others, such as the time of the
+ * export, are ranked lower by their names and values. The user is asked if a plausible alternative (a "rival") remains.
+ */
 import { say, verbatim } from '../../../base/sentence.ts';
 import { columnId, nameOf } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';

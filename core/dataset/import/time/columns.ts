@@ -1,4 +1,8 @@
-/** Detects the columns that hold the time of a row. */
+/**
+ * Detects which columns of an imported file hold the time of each row, using the column names and a sample of the rows.
+ * The time may be a date, several columns such as year, month and day, an epoch number, or the time elapsed since a start.
+ * The result is a `TimePlan`, which lists the time columns and says how to parse them.
+ */
 
 import type { DecimalMark } from '../../decimal.ts';
 import { isMissingMark, timeName } from '../columns/cell-class.ts';
@@ -35,7 +39,7 @@ const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)
  * The formats are .NET ticks, Windows file times, LabVIEW, and Unix time in s, ms, us and ns.
  */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
-/** A header may begin with the sign of a comment, as in `~Time[s]`. */
+/** Matches the name of a column of elapsed time. The name may begin with a comment character, as in `~Time[s]`. */
 const elapsedName = /^[^\p{L}\d]{0,3}(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(/]|sec(ond)?s\b|x_value)/iu;
 /**
  * Lists of standard names for time columns. The user may choose time columns that have unusual names.
@@ -55,7 +59,10 @@ export function isElapsed({ parts }: TimePlan): boolean {
   return parts[0]?.part === 'seconds since the start';
 }
 
-/** Elapsed time does not jump when summer time begins or ends. So the offset at the start applies to all rows. */
+/**
+ * Gives a plan for elapsed time the UTC offset that `zone` has at the start.
+ * This offset applies to all rows, because elapsed time does not jump when summer time begins or ends. Other plans are returned unchanged.
+ */
 export function inZone(time: TimePlan, zone: Zone | null): TimePlan {
   if (!isElapsed(time) || time.offset !== null || zone === null || zone.isFixed) return time;
   return { ...time, offset: zone.offsetOf(time.start.seconds) / 60, isFromZone: true };
@@ -104,7 +111,8 @@ export function rivalsOf(
       )
     )
       return [{ ...main, parts: [date, { column: left, part: 'clock' }] }];
-    // The next column may hold the time of day. It is hidden if it is a date of its own.
+    // Run the detection on this column together with the next, which may hold the time of day.
+    // The next column is left out if it is a date column itself.
     const isPair = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1);
     const some = <Item>(items: readonly Item[]) => items.slice(left, left + (isPair ? 2 : 1));
     const part = {
@@ -150,7 +158,7 @@ function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importO
     let aside: PartialPlan | null = null;
     for (const finder of importOptions.start === undefined ? [dated, inParts, belowYear, counted] : []) {
       const found = finder(named, columns);
-      // A constant time, or a column such as `Exported at`, is the last resort.
+      // A time that never changes, or a column such as `Exported at`, is used only if nothing better is found.
       if (found === null) continue;
       const varies = found.parts.some(({ column }) => new Set(columns[column]).size > 1);
       if (varies && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
@@ -174,7 +182,10 @@ function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importO
   };
 }
 
-/** An offset stays the same from row to row, while the end of a span moves on with its start. */
+/**
+ * Returns whether cells such as `2024-01-30 08:00-09:00` are time spans, rather than times with a UTC offset.
+ * An offset stays the same from row to row, while the end of a span changes with its start.
+ */
 function hasTightSpans(dates: readonly string[]): boolean {
   const spans = dates.map((cell) => tightSpan.exec(cell)).filter((span) => span !== null);
   const [starts = 0, ends = 0] = [1, 2].map((end) => new Set(spans.map((span) => span[end])).size);
@@ -188,7 +199,7 @@ type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
 /**
  * Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}.
- * A chosen column may have many cells that are no times.
+ * A chosen column is accepted even if many of its cells are not times.
  */
 function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
@@ -237,7 +248,7 @@ function isClock(cells: readonly string[], name: string): boolean {
 /** Finds the columns with the time of day. `date` is the index of the last column that holds a part of the date. */
 function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
   const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
-    // A date such as `04.08.21` looks like a time of day too.
+    // Skip the date column, because a date such as `04.08.21` also looks like a time of day.
     among.find((position) => position !== date && test(cells[position] ?? [], names[position] ?? ''));
   const clock = find((column, name) => isClock(column, name) && (!isDurationName(name, names) || ordersRows(column, cells[date] ?? [])));
   if (clock !== undefined) return [[clock, 'clock']];

@@ -1,4 +1,8 @@
-/** Detects whether dates start with the day, the month or the year. */
+/**
+ * Detects whether the dates in an imported file start with the day, the month or the year.
+ * Each order is tried on a sample of the rows, and the order that parses the most dates wins.
+ * If several orders are equally good, the size of the steps between dates and the file's regional style decide.
+ */
 import type { TimePlan } from '../plan.ts';
 import { TimeScanner } from './times.ts';
 

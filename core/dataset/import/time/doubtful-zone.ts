@@ -1,4 +1,7 @@
-/** A preset or a dataset may have a zone such as `BST`, which has several meanings. It still applies, but not in silence. */
+/**
+ * Handles time zone names with several meanings, such as `BST` (Britain or Bangladesh). A dataset or a preset, which is a saved set of
+ * import options, may contain such a name. The name is still accepted, but the owner gets a question or a note that says how it is read.
+ */
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { readZone } from '../../typed/zones.ts';
 import type { Question } from '../plan.ts';
@@ -11,7 +14,7 @@ function meaningsOf(name: string): string[] {
   return zone === null || read.ok || read.problem !== 'ambiguous' ? [] : [...new Set([zone.place, ...read.suggestions])];
 }
 
-/** Asks which zone an import should use. Until the owner answers, the zone keeps its meaning. */
+/** Returns a question for the owner if the zone's name has several meanings. Until the owner answers, the import uses the first meaning. */
 export function zoneQuestions({ name }: Zone): Question[] {
   const zones = meaningsOf(name);
   const choices = zones.map(verbatim);

@@ -1,4 +1,7 @@
-/** Recognizes a column that adds parts of a second to the times on its left. */
+/**
+ * Some loggers write the time in whole seconds, and put the fraction of a second in the next column.
+ * This file recognizes such a column during an import, so that it becomes part of the time and is not read as a sensor.
+ */
 import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();
@@ -6,9 +9,9 @@ const fractionName = /^(s|sec|secs|sek|seconds?)\.?$|frac|sub.?sec/i;
 const ROWS_MIN = 4;
 
 /**
- * Readings can look like fractions too. So the column must spread the rows of each second evenly.
- * Under a name such as `sec`, it is enough that it puts them in order, or never changes.
- * @param perSecond 1 for cells such as `0.500`, and 1000 for milliseconds
+ * Returns whether `cells` hold the fractions of a second for `times`. Sensor readings can look like fractions too, so the cells must space
+ * the rows of each second evenly. If the column has a name such as `sec`, it is enough that its cells put the rows in order, or never
+ * change. @param perSecond 1 for cells such as `0.500`, and 1000 for milliseconds
  */
 export function isFractionOf(times: readonly string[], cells: readonly string[], name: string, perSecond: 1 | 1000): boolean {
   const shape = perSecond === 1 ? /^(0|0?[.,]\d+)$/ : /^\d{1,3}$/;

@@ -1,4 +1,8 @@
-/** Finds times that the first rows do not show, and asks about columns that look like times but do not give the rows theirs. */
+/**
+ * The importer detects time columns from a sample of rows, and so it can miss them, for example if a logger's clock was set late.
+ * This file handles imports in which no time, or no time of day, was detected.
+ * It searches the rest of the file for times, and asks the owner about columns that look like times but were not used.
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf, timeName } from '../columns/cell-class.ts';
@@ -14,7 +18,7 @@ import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
 import { TimeReader } from './reader.ts';
 import { isoTime } from './times.ts';
 
-/** Each suspect costs a detection over all columns, or a test in every row. */
+/** The maximum number of candidate columns to examine. Each candidate costs a detection over all columns, or a test in every row. */
 const SUSPECTS_MAX = 5;
 /** A time of day, or three numbers of which the first or the last is a year. */
 const timeShape =
@@ -22,7 +26,8 @@ const timeShape =
 const clockName = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|time.?of.?day)$/i;
 
 /**
- * Like `planOf`. If the sample shows no time, or no time of day, the rows that have one later in the file join the sample.
+ * Detects how to read a file, like `planOf`.
+ * If the sample shows no time, or no time of day, later rows that have a time are added to the sample first.
  * @throws AppError of `planOf`
  */
 export async function planWithLaterTimes(source: RowSource, importOptions: ImportOptions): Promise<Plan> {
@@ -35,6 +40,7 @@ export async function planWithLaterTimes(source: RowSource, importOptions: Impor
   return later.length > 0 || needsTime ? planOf({ ...source, last: [...source.last, ...later] }, importOptions) : found;
 }
 
+/** Scans the whole file for rows that have a time in a column where the sample has none. */
 async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]> {
   const { layout, time } = plan;
   if (time !== null && !lacksClock(plan, time)) return [];
@@ -42,7 +48,7 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
     const cells = cellsOf(layout, column);
     const isPlaced = time === null || time.parts.some((part) => Math.abs(part.column - column) === 1);
     if (!isNamed(layout, column) && !(isPlaced && (cells.length === 0 || column === 0))) return false;
-    // A logger writes one placeholder until its clock is set.
+    // Allow one constant number, because a logger writes a placeholder until its clock is set.
     return !cells.some(mayBeTime) && new Set(cells.filter((cell) => classOf(cell) === 'number')).size < 2;
   };
   const columns = likeliestFirst(layout, freeColumns(plan).filter(isOpen));
@@ -56,12 +62,15 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
     if (columns.some((column) => mayBeTime(cells[column]?.trim() ?? '')) && timed++ < SAMPLE_ROWS)
       rows.push({ line, cells: cells.map((cell) => ownText(cell.trim())) });
   });
-  // Times in a few rows describe events, unless the name says otherwise.
+  // If only a few rows have times, they are taken as times of events and ignored, unless the column is named like a time column.
   const isExpected = columns.some((column) => (time === null ? timeName : clockName).test(layout.names[column] ?? ''));
   return isExpected || timed * (time === null ? 10 : 2) >= all ? rows : [];
 }
 
-/** The assumed answer leaves the column as data, so it loses no value. */
+/**
+ * Returns a question for the owner if a column looks like times but is not used as the rows' time.
+ * The default answer keeps the column as data, so no value is lost.
+ */
 export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, importOptions: ImportOptions): Question[] {
   const { layout, time, mark } = plan;
   if (importOptions.time !== undefined || (time !== null && !lacksClock(plan, time))) return [];
@@ -81,7 +90,8 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     about,
     choices: [without, say`yes`],
     suggested: without,
-    // The app applies an assumed answer, and a preset would then keep later files from getting their times.
+    // The default answer sets no option.
+    // The app applies default answers, so such an option could be saved in a preset and prevent later files from getting their times.
     answers: [{}, optionFor(columns)],
   });
   const suspects = likeliestFirst(

@@ -1,4 +1,7 @@
-/** Handles daily files whose rows have only the time of day, and whose names have the date. */
+/**
+ * Some loggers write one file per day, with the date in the file name and only the time of day in the rows.
+ * During an import, this module adds the date from the name to each row, so that later steps see complete timestamps.
+ */
 
 import { say } from '../../../base/sentence.ts';
 import { classOf, timeName } from '../columns/cell-class.ts';
@@ -16,7 +19,10 @@ import { type DateOrder, TimeScanner } from './times.ts';
 const scanner = new TimeScanner();
 const SAMPLED_ROWS = 150;
 const HALF_DAY = 43_200;
-/** Six digits come last, because beside a date they are a time of day. */
+/**
+ * The date formats to search for in a file name, in order.
+ * The six-digit format comes last, because six digits beside a date are a time of day.
+ */
 const notations = [
   /(?<!\d)((?:19|20)\d\d)[-_./ ](\d\d?)[-_./ ](\d\d?)(?!\d)/g,
   /(?<!\d)((?:19|20)\d\d)([01]\d)([0-3]\d)(?:\d{4}|\d{6})?(?!\d)/g,
@@ -25,7 +31,7 @@ const notations = [
   /(?<!\d)(\d\d)[-_.]?(\d\d)[-_.]?(\d\d)(?!\d)/g,
 ];
 
-/** Returns an empty text unless the name has exactly one date. */
+/** Returns the date in a file name, or an empty string unless the name has exactly one date. */
 function dateIn(name: string): string {
   for (const notation of notations) {
     const dates = new Set([...name.matchAll(notation)].map((found) => found.slice(1).join('-')));
@@ -43,12 +49,15 @@ function isClock(cell = ''): boolean {
   return /^\s*\d\d?:\d\d/.test(cell) && scanner.time(cell.trim());
 }
 
-/** Writes the date before each time of day. @throws AppError `DATASET_COLUMNS_DIFFER` if only some of the names have a date */
+/**
+ * Wraps each file so that its times of day are prefixed with the date from the file's name.
+ * @throws AppError `DATASET_COLUMNS_DIFFER` if only some of the names have a date
+ */
 export function withNameDates(files: readonly NamedSource[], importOptions: ImportOptions): readonly NamedSource[] {
   const dates = files.map(({ name }) => dateIn(name)).filter((date) => date !== '');
   if (dates.length === 0 || importOptions.start !== undefined || (importOptions.time?.length ?? 1) !== 1) return files;
   const { dateOrder } = importOptions;
-  // Loggers put the year first, to keep their files in order.
+  // For a date such as `24-01-30`, try the year first, because loggers use that order to keep their files sorted.
   const likeliest = /^\d\d-\d\d-\d\d$/.test(dates[0] ?? '') ? (['year-first', ...dateOrders] as const) : dateOrders;
   const possible = (dateOrder ? [dateOrder] : likeliest).filter((each) => dates.every((date) => dayOf(date, each) !== null));
   const [order = dateOrder ?? 'day-first'] = possible;
@@ -79,7 +88,7 @@ function clockOf(source: RowSource, options: ImportOptions): { layout: Layout; c
   if (first < 0) return null;
   const { time: [chosen] = [], sensor: _, value: __, ...others } = options;
   const { layout, time } = planOf({ ...source, first: source.first.slice(0, first + SAMPLED_ROWS), last: [] }, { ...others, ...asWritten });
-  // A table for each day has its date in a title (title-dates.ts).
+  // Skip a file that has one table per day, with the date in each table's title. title-dates.ts handles such files.
   const titles = source.first.filter(
     ({ line, cells }) => line > layout.dataLine && !cells.some(isClock) && classOf(cells[0] ?? '') !== 'number',
   );
@@ -93,7 +102,10 @@ function clockOf(source: RowSource, options: ImportOptions): { layout: Layout; c
   return column < 0 ? null : { layout, column };
 }
 
-/** A night shift runs past midnight. Each machine has its own clock, because one may be listed after the other. */
+/**
+ * Returns a function that adds the date to each row. The date advances when the time of day passes midnight, as in a night shift.
+ * The time is tracked for each machine separately, because the file may list one machine after another.
+ */
 function daterOf(layout: Layout, column: number, firstDay: number): (cells: readonly string[]) => readonly string[] {
   const labels = labelsOf(layout, [...layout.names.keys()]);
   const keys = labels
@@ -106,7 +118,7 @@ function daterOf(layout: Layout, column: number, firstDay: number): (cells: read
     if (!isClock(cells[column])) return cells;
     const { clock } = scanner;
     const label = labelIn(cells, { keys });
-    // A tag that first appears after midnight continues the row above.
+    // A machine or sensor that first appears after midnight takes its date from the row above.
     let state = clocks.get(label) ?? dayAt(clock >= before.clock && clock - before.clock < 3600 ? before.day : firstDay);
     if (state.clock - clock > HALF_DAY) state = dayAt(state.day + 1);
     state.clock = clock;

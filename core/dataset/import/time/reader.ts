@@ -1,4 +1,7 @@
-/** Reads the time of a row from its cells. */
+/**
+ * Reads the time of each row during an import. The reader follows a `TimePlan`, which says which columns hold which part of the time, such
+ * as the date, the hour or an epoch number. It stores each result in its own fields, where the next row replaces it.
+ */
 import type { DecimalMark } from '../../decimal.ts';
 import { readUnit } from '../../units/spelling.ts';
 import { isMissingMark } from '../columns/cell-class.ts';

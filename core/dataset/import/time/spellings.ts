@@ -2,9 +2,12 @@
 
 /** Any sign may separate the parts of a date whose year has four digits: `30 01 2024`, `2024_01_30`, `30\01\2024`. */
 const oddDate = /^(?=(?:19|20)\d\d\D|\d\d?\D+\d\d?\D+(?:19|20)\d\d(?!\d))(\d{1,4})([^\p{L}\d]{1,3})(\d\d?)\2(\d{1,4})(?!\d)/u;
-/** `30012024`. With the year first, its month would be 19 or 20. */
+/** Matches a date such as `30012024`. This cannot be a date that starts with the year, because its month would then be 19 or 20. */
 const packedDate = /^([0-3]\d)([0-3]\d)((?:19|20)\d\d)(?=$|[ _T]\d)/;
-/** `08:00:00;250`, `08:00:00 250ms`, `08:00:00 (250)`. Fewer than three digits could be hundredths, frames or unpadded milliseconds. */
+/**
+ * Matches the milliseconds in `08:00:00;250`, `08:00:00 250ms` and `08:00:00 (250)`.
+ * Three digits are required, because fewer could be hundredths, frames or unpadded milliseconds.
+ */
 const oddFraction = /(?<=\d:\d\d:\d\d)(?:[;:'_ ]| ?\()(\d{3})(?:[ .:]?(\d{3}))?(\d{3})?(?: ?ms)?\)?(?=$| ?[A-Z+-])/;
 /** `08:00:00.250.125` has milliseconds and microseconds. */
 const groupedFraction = /(?<=\d:\d\d:\d\d[.,]\d{3})[.,'](?=\d{3}$)/;
@@ -53,7 +56,7 @@ export function respelled(text: string): string {
   // .NET writes dates in JSON as `/Date(1706601600000)/`.
   const milliseconds = /^\/Date\((\d{12,13})(?:[+-]\d{4})?\)\/$/.exec(text)?.[1];
   if (milliseconds !== undefined) return new Date(Number(milliseconds)).toISOString();
-  // The normal form has ordinary digits and signs in place of full-width ones.
+  // Unicode normalization replaces full-width digits and punctuation with ordinary ones.
   const plain = text.normalize('NFKC').replace(eraYear, (_, era: string, year: string) => String((eras[era] ?? 0) + (Number(year) || 1)));
   return respelledClock(rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), plain));
 }
@@ -65,7 +68,10 @@ export function respelledClock(text: string): string {
     .replace(letteredClock, (_, hour: string, minute: string, second = '00') => `${hour}:${minute}:${second}`);
 }
 
-/** Whether a short text is worth respelling. Most are numbers, and a table has very many of those. */
+/**
+ * Returns whether a short text may be a date in a rare format.
+ * This check avoids rewriting most short texts, which are numbers and occur very often in a table.
+ */
 export function isOddDate(text: string): boolean {
   return text.length >= 8 && (oddDate.test(text) || packedDate.test(text) || text.includes('/'));
 }
@@ -76,7 +82,10 @@ const between = /\s(?:-|to|bis|tot|until)\s|\s?[–—~～〜]\s?|(?<=:\S{2,16})
 /** Matches the end of `2024-01-30 08:00-09:00`. Only the other rows show whether this is a span, or a time with the offset -09:00. */
 export const tightSpan = /(\s\d\d?:\d\d)-(\d\d?:\d\d)$/;
 
-/** Splits a span such as `30.01.2024 08:00 - 08:15 CET`. The start gets the zone and the half of the day, if only the end names them. */
+/**
+ * Splits a time span such as `30.01.2024 08:00 - 08:15 CET` into start and end.
+ * If only the end has a zone or AM/PM, these are added to the start.
+ */
 export function spanStart(text: string): { readonly start: string; readonly end: string } | null {
   const found = between.exec(text);
   if (found === null) return null;

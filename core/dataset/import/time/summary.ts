@@ -1,4 +1,7 @@
-/** Tracks the range, order and duplicates of the times in a table. */
+/**
+ * Collects statistics about the times in a table while the importer reads its rows: their range, order, duplicates, precision and longest
+ * gap.
+ */
 import { POWERS } from '../columns/numbers.ts';
 import type { Moment } from './times.ts';
 
@@ -22,7 +25,7 @@ export class TimeSummary {
   gap = 0;
   /** The last time before the longest gap, and the number of times up to there. */
   beforeGap = { seconds: 0, count: 0 };
-  /** A time whose last digit has the lowest place. */
+  /** An example of a time with the finest precision that occurs in the table. */
   finest: Moment | null = null;
   /** True if the times never decrease and all rows without a time come last. */
   isInOrder = true;

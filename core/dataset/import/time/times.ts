@@ -1,4 +1,7 @@
-/** Parses and formats times. Common formats are parsed without regular expressions, because a large file has millions of times. */
+/**
+ * Parses the dates and times in imported files, and formats times as ISO 8601. Common formats are parsed without regular expressions,
+ * because a large file has millions of times. Rare formats are first rewritten by spellings.ts.
+ */
 import { isOddDate, respelled, respelledClock, spanStart } from './spellings.ts';
 import { zoneMeanings } from './zone-abbreviations.ts';
 
@@ -109,7 +112,7 @@ export class TimeScanner {
 
   /** Reads a time of day. For an interval such as `08:00 - 08:15`, reads the start. */
   time(cell: string): boolean {
-    // `08:00-08:15` could also be a time with an offset. But programs that write an offset also write the seconds.
+    // `08:00-08:15` is read as a span. It could also be a time with an offset, but programs that write an offset also write the seconds.
     if (cell.length > 8 && !(cell.charCodeAt(5) === COLON && this.#time(cell)) && this.#span(cell, (part) => this.#time(part))) return true;
     return this.#time(cell) || (cell.length < 50 && startsAsClock.test(cell) && this.#time(respelledClock(cell)));
   }
@@ -211,7 +214,7 @@ export class TimeScanner {
 
   /** Parses the date. Returns how many numbers it consumed, or 0 if there is no valid date. */
   #readDate(order: DateOrder): number {
-    // A pattern with square brackets would create an iterator for each row.
+    // Object destructuring is used because array destructuring would create an iterator for each row.
     const { 0: a = 0, 1: b = 0, 2: c = 0 } = this.#numbers;
     const { 0: lengthA = 0, 1: lengthB = 0, 2: lengthC = 0 } = this.#lengths;
     this.isOrdered = false;

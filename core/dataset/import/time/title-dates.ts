@@ -1,4 +1,7 @@
-/** Handles a small table for each day, whose title has the date and whose rows have only the time of day. */
+/**
+ * Some files contain a small table for each day, with the date in the table's title and only the time of day in its rows.
+ * During an import, this module adds the title's date to each row, so that later steps see complete timestamps.
+ */
 import { classOf } from '../columns/cell-class.ts';
 import type { FoundTable } from '../layout/table-finder.ts';
 import type { RowSource } from '../plan.ts';
@@ -18,7 +21,7 @@ function dateOf({ above, firstRow, lastRow }: FoundTable): string | null {
   return !isDated && clockOf(firstRow) <= (clockOf(lastRow) || 86_400) && clockOf(lastRow) >= 0 ? (dates.at(-1) ?? null) : null;
 }
 
-/** Writes the date before each time of day. Changes nothing unless every table has a date, and the dates differ. */
+/** Prefixes each time of day with the date from its table's title. Changes nothing unless every table has a date, and the dates differ. */
 export function withTitleDates(source: RowSource, tables: readonly FoundTable[]): { source: RowSource; tables: readonly FoundTable[] } {
   const dates = tables.map(dateOf);
   if (dates.includes(null) || new Set(dates).size < 2) return { source, tables };

@@ -1,4 +1,7 @@
-/** The abbreviations of time zones that occur in files. */
+/**
+ * Lists the time zone abbreviations that the importer recognizes in files, with their UTC offsets.
+ * An abbreviation can have several meanings: for example, `CST` is used in both Chicago and Shanghai.
+ */
 
 export interface ZoneMeaning {
   /** Minutes east of UTC. */

@@ -1,4 +1,8 @@
-/** Handles zones that a file names in words with an open meaning, such as `CST` in its cells or `Time (CET)` in its header. */
+/**
+ * An imported file may name its time zone ambiguously, for example as `CST` in its cells or as `Time (CET)` in its header.
+ * This module finds such hints and lists the zones that they could mean.
+ * If the meaning is unclear, it adds a question for the owner to the import's report.
+ */
 
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { zoneName, zoneTexts } from '../layout/titles.ts';
@@ -12,6 +16,10 @@ import { Zone } from './zones.ts';
 const SEASONS = [1_705_320_000, 1_721_044_800];
 const spelledOut = /(pacific|mountain|central|eastern|standard|european) time|(sommer|winter|normal)zeit/i;
 
+/**
+ * Searches the time columns' headers, a zone column and the lines above the table for the name of a zone.
+ * Returns null if there is no hint, or if the offset is already known.
+ */
 export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | null {
   if (time === null || time.offset !== null) return null;
   const words = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
@@ -34,7 +42,7 @@ export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | nu
 export function zonesIn(text: string): readonly string[] {
   const places = text.match(/\b(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)\/[\w/-]+/g) ?? [];
   if (places.length > 0) return places.filter((place) => Zone.named(place) !== null);
-  // `(UTC+01:00) Berlin` does not say whether summer time applies.
+  // An offset counts only if it is the whole text, because `(UTC+01:00) Berlin` does not say whether summer time applies.
   const offset = /^(?:UTC|GMT) ?([+-][\d:]+)$/.exec(text)?.[1];
   if (/(?:UTC|GMT) ?[+-]/.test(text)) return [readOffset(offset ?? '')].flatMap((minutes) => (minutes === null ? [] : fixedZone(minutes)));
   const words = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
@@ -65,6 +73,7 @@ export function meaningsIn(zone: Zone | null): ReadonlyMap<string, number> {
   return new Map(fitting.filter((entry): entry is [string, number] => entry[1] !== undefined));
 }
 
+/** Adds to `decisions` how the file's zone names were read, and to `questions` the names that the owner must clarify. */
 export function describeZones(
   plan: Plan,
   notes: RowNotes,

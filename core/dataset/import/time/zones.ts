@@ -36,7 +36,7 @@ export class Zone {
     return this.#format === null;
   }
 
-  /** The name to show to people. For an abbreviation, it is the zone that the system takes, such as `Asia/Dhaka` for `BST`. */
+  /** The name to show to people. For an abbreviation, this is the zone to which the system resolves it, such as `Asia/Dhaka` for `BST`. */
   get place(): string {
     if (/^Etc\/GMT[+-][1-9]/i.test(this.name)) return offsetText(this.offsetAt(0));
     return /^[a-z]{3}$/i.test(this.name) ? (this.#format?.resolvedOptions().timeZone ?? this.name) : this.name;

@@ -1,4 +1,8 @@
-/** Turns a broker's messages into readings: bare values, JSON, SenML and Sparkplug B (docs/spec/messages.md). */
+/**
+ * Decodes the messages that machines send through an MQTT broker: bare values, JSON, SenML and Sparkplug B (docs/spec/messages.md).
+ * The readings go to a *sink*, which stores or previews them.
+ * Values that cannot be read safely are *set aside*, which means that they are reported with a reason and not stored as readings.
+ */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import { keyOf } from '../../fields/keys.ts';
@@ -25,11 +29,16 @@ const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
 const JSON_START = /^[{["]/;
 const TOPICS_IN_A_MILLISECOND_MAX = 10_000;
 const TIME_FIELDS_MAX = 20;
-/** Browsing offers the positions of a list up to this length, such as a block of registers. */
+/**
+ * While the owner browses a broker, each position of a list up to this length is offered as a series. An example is a block of registers.
+ */
 const BROWSED_POSITIONS_MAX = 250;
 
 export interface DecoderOptions extends SensorOptions {
-  /** A path with dots, or `arrival`. Without it and without a rule, the decoder finds the time. */
+  /**
+   * The field that holds the time, as a path with dots, or `arrival`.
+   * If neither this option nor a rule names one, the decoder detects the time.
+   */
   readonly timeField?: string | null | undefined;
   readonly rules?: readonly Rule[] | undefined;
   readonly sparkplug?: SparkplugNodes;
@@ -47,7 +56,10 @@ export class MessageDecoder {
   readonly #memory: Memory;
   readonly #qualities = new Qualities();
   readonly #names = new Names();
-  /** The lists with a picked position, and all beginnings of the picks. */
+  /**
+   * A pick is a series that the owner chose to record.
+   * These sets hold the lists in which a position was picked, and all prefixes of the picked names.
+   */
   readonly #pickedLists: ReadonlySet<string>;
   readonly #pickedStarts: ReadonlySet<string>;
   readonly #isBrowsing: boolean;
@@ -67,11 +79,11 @@ export class MessageDecoder {
     this.#isBrowsing = options.isBrowsing ?? false;
   }
 
-  /** Gives the message's readings to the sink. What cannot be read is set aside. */
+  /** Passes the message's readings to the sink. A message or value that cannot be read is reported through `sink.setAside`. */
   decode(message: Message, sink: ChangeSink): void {
     try {
       if (isSparkplug(message.topic)) this.#sparkplug.decode(message, this.#arrivalOf(message), sink);
-      // An empty message only deletes a retained one.
+      // Ignore an empty message, which in MQTT only deletes a retained message.
       else if (message.payload.length > 0) this.#read(message, sink)?.giveTo(sink, this.#memory);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -79,12 +91,15 @@ export class MessageDecoder {
     }
   }
 
-  /** Call this when the connection is lost. The caller ends the values that hold. */
+  /** Call this when the connection is lost. The caller is responsible for ending the values that count as valid until their next change. */
   reset(sink: ChangeSink): void {
     this.#sparkplug.reset(sink);
   }
 
-  /** Everything that the broker had at `ms` has arrived. Messages that wait for an earlier one may then be read. */
+  /**
+   * Call this when all messages that the broker had at `ms` have arrived.
+   * Sparkplug messages that are waiting for a missing predecessor may then be decoded.
+   */
   aliveAt(ms: number, sink: ChangeSink): void {
     this.#sparkplug.aliveAt(ms, sink);
   }
@@ -160,7 +175,10 @@ export class MessageDecoder {
     };
   }
 
-  /** A topic's messages in one millisecond lie a microsecond apart. With the same time, only the last would be kept. */
+  /**
+   * Returns a message's arrival time. Messages that arrive on one topic in the same millisecond are placed a microsecond apart, because
+   * only the last reading for each time would be kept.
+   */
   #arrivalOf({ topic, arrivalMs, isRetained, isLate }: Message): When {
     if (isRetained) return 'retained';
     if (isLate) return 'late';

@@ -1,9 +1,14 @@
-/** What is special about the messages of Tasmota, Shelly, Zigbee2MQTT and The Things Stack (docs/spec/messages.md). */
+/**
+ * Handles the special MQTT message formats of Tasmota, Shelly, Zigbee2MQTT and The Things Stack (docs/spec/messages.md).
+ * The JSON decoder uses this module to skip topics without measurements, and to find the values, time and units in these devices' messages.
+ */
 
 import { isTime, timeOf, type When } from './times.ts';
 import { isObject, type Json, type JsonObject, Refusal } from './values.ts';
 
-/** Commands, settings and announcements. A command says what somebody wants, not what a device has measured. */
+/**
+ * Matches the topics to ignore: commands, settings and announcements. A command says what somebody wants, not what a device has measured.
+ */
 const NOISE = new RegExp(
   [
     '^homeassistant/.*/config$',
@@ -28,13 +33,13 @@ export interface Body {
   readonly values: Json;
   /** The path of `values` in the message, with a dot at its end. */
   readonly path?: string;
-  /** The time, if the kind of device settles it. */
+  /** The time of the readings, if the device's format defines it. */
   readonly when?: When;
-  /** The field that holds this time, and is no value. */
+  /** The field that holds this time. It is not stored as a reading. */
   readonly timeKey?: string;
   /** The device, if several may share the topic. */
   readonly sender?: Json | undefined;
-  /** Returns the unit that the message states for a field. Returns undefined for a field that is no value. */
+  /** Returns the unit that the message states for a field. Returns undefined if the field is not a reading. */
   readonly unitOf?: (key: string) => string | null | undefined;
 }
 
@@ -42,10 +47,7 @@ export function isNoise(topic: string): boolean {
   return NOISE.test(topic);
 }
 
-/**
- * Returns null for a message without measurements.
- * @throws Refusal
- */
+/** Finds the part of a message that holds its values. Returns null for a message without measurements. @throws Refusal */
 export function bodyOf(topic: string, json: Json, arrival: When): Body | null {
   if (!isObject(json)) return { values: json };
   if (isObject(json.end_device_ids)) return thingsStackBody(json, json.end_device_ids);

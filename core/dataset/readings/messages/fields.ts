@@ -1,4 +1,8 @@
-/** One object of a JSON message, with the meanings of its keys (docs/spec/messages.md). */
+/**
+ * Classifies the keys of one object in a machine's JSON message (docs/spec/messages.md).
+ * From the names of the keys, `Fields` works out whether the object is a single measurement, and which units apply to its values.
+ * It also finds the object's *headers*: nested objects, such as `tags` or `meta`, that describe the values beside them.
+ */
 
 import { type Key, keyOf } from '../../fields/keys.ts';
 import { isUnit } from '../../units/spelling.ts';
@@ -41,7 +45,7 @@ export class Fields {
     this.headers = headers;
   }
 
-  /** Finds a key by its words. */
+  /** Finds a key by its normalized name, `Key.word`. */
   find(word: string): Key | undefined {
     this.#byWord ??= new Map(this.keys.map((key) => [key.word, key]));
     return this.#byWord.get(word);
@@ -83,7 +87,10 @@ export class Fields {
   }
 }
 
-/** An object with a device's id and no measurement may describe the values beside it, under any name. */
+/**
+ * Returns whether a nested object has a device id and no measurement.
+ * Such an object may describe the values beside it, even if its key is not a usual header name.
+ */
 function isNameplate({ label, time }: Key, object: JsonObject): boolean {
   if (label === 'never' || time === 'unrelated') return false;
   let hasId = false;
@@ -95,7 +102,7 @@ function isNameplate({ label, time }: Key, object: JsonObject): boolean {
   return hasId;
 }
 
-/** OPC UA states a unit as an object, whose display name may be an object too. */
+/** Extracts the text of a unit. OPC UA states a unit as an object, whose display name may be an object too. */
 function unitIn(stated: Json | undefined, depth = 0): string | null {
   if (typeof stated === 'string') return Number.isNaN(Number(stated)) ? stated.trim() : null;
   if (!isObject(stated) || depth > 1) return null;

@@ -1,4 +1,8 @@
-/** Collects the readings of one message. They reach the sink only after the whole message has been read. */
+/**
+ * Collects the readings that the decoder finds in one MQTT message.
+ * Only after the whole message has been read are they checked, assigned to their sensors' series, and passed to the *sink*, which stores
+ * them. A value whose time, sensor or quality is unusable is *set aside*: it is reported to the owner with a reason, and not stored.
+ */
 
 import type { Verdict } from '../../fields/quality.ts';
 import { type About, isSameValue, type ReadingSink, type ReadingValue, type SeriesName, type SetAside } from '../readings.ts';
@@ -19,14 +23,17 @@ interface Doubt {
   readonly example: string;
 }
 
-/** What a message says about a value. */
+/** What a message says about a value: its time, its sensor and its quality. */
 export interface Context {
   when: When;
   /** Whether the message states this time. */
   isTimed: boolean;
   identity: Identity;
   slot: Slot | null;
-  /** Set in a row of a list. A journal may still have a series for the row's position. */
+  /**
+   * Set for a value in a list entry that has its own time.
+   * The stored data may still have a series that is named after the entry's position.
+   */
   row: Slot | null;
   doubts: readonly Doubt[];
   /** The field that marks the value as bad. */
@@ -88,10 +95,7 @@ export class Found {
     this.#isDamaged = message.includes(DAMAGE);
   }
 
-  /**
-   * With `kind`, the value is a text that may stand for a number.
-   * @throws Refusal
-   */
+  /** Adds a value, or records why it is set aside. If `kind` is given, the value is a text that may stand for a number. @throws Refusal */
   add(series: SeriesName, context: Context, value: ReadingValue | null, kind?: TextKind): void {
     if (++this.#count > this.#countMax) throw new Refusal('large-message');
     const { when, badMark } = context;
@@ -110,7 +114,10 @@ export class Found {
     this.#note(reason, series, example);
   }
 
-  /** One rule covers all lists of a topic, so they are one question. */
+  /**
+   * Records a question to the owner about how to read a long list.
+   * All lists of a topic share one question, because one rule covers them all.
+   */
   askAboutList(reason: SetAside, { name }: SeriesName, length: number, isStored: boolean): void {
     const earlier = this.#lists;
     if (earlier !== null && earlier.example.length > EXAMPLE_LENGTH_MAX) return;
@@ -119,7 +126,7 @@ export class Found {
     else this.#lists = { reason, example: `${earlier.example}, ${example}`, isStored: isStored || earlier.isStored };
   }
 
-  /** Samples share a few series, so a message may have more of them. */
+  /** Raises the limit of values per message. A list of samples may be very long, because its values share a few series. */
   expectSamples(): void {
     this.#countMax = SAMPLES_MAX;
   }
@@ -129,6 +136,7 @@ export class Found {
     this.#mayContradict = true;
   }
 
+  /** Checks the collected readings, and passes them to the sink together with all warnings and set-aside values. */
   giveTo(sink: ReadingSink, { sensors, texts, levels, interleaving }: Memory): void {
     const waiting: Reading[] = [];
     const trusted: Reading[] = [];
@@ -181,7 +189,10 @@ export class Found {
     return true;
   }
 
-  /** Asks the owner. A series that an earlier version began goes on until the answer; any other reading is set aside. */
+  /**
+   * Reports a doubtful reading to the owner, and returns whether to store it anyway.
+   * A series that an earlier version of Vouchsafe began is continued until the owner answers. Any other reading is set aside.
+   */
   #isKept(reason: SetAside, series: SeriesName, example: string, sink: ReadingSink): boolean {
     const isKept = sink.keeps?.(series.name) === true;
     if (isKept) sink.doubt?.(reason, { series: series.name, example });
@@ -203,7 +214,7 @@ export class Found {
   }
 
   #note(reason: SetAside, { name }: SeriesName, example = this.#message): void {
-    // Cutting a name that has a very long key would copy that key for each value below it.
+    // Report a very long name under its topic. Shortening the name would copy its long key once for each value below that key.
     const series = name.length > 10 * NAME_LENGTH_MAX ? this.#topic : name;
     this.#reasons.push([reason, { series, example: example.slice(0, EXAMPLE_LENGTH_MAX) }]);
   }

@@ -1,4 +1,8 @@
-/** Notices sensors that take turns in one series, by their levels and a field of any name (docs/spec/messages.md). */
+/**
+ * Detects a series in which the readings of several sensors are mixed, and warns the owner (docs/spec/messages.md). This happens if sensors
+ * take turns on one MQTT topic, and the decoder does not recognize the field that names them. The detection samples recent messages. It
+ * looks for a field whose values alternate, and for which each value goes with a separate range of readings.
+ */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import { keyOf } from '../../fields/keys.ts';
@@ -8,7 +12,7 @@ import type { ReadingSink, ReadingValue, SeriesName } from '../readings.ts';
 import { areApart } from './levels.ts';
 import type { Time } from './times.ts';
 
-/** A sample is examined when it has these numbers of rows. It ends with the last. */
+/** A sample is examined each time it reaches one of these row counts. Sampling stops at the last count. */
 const EXAMINED_ROWS = [6, 9, 12, 24, 64];
 const ROWS_MAX = 64;
 const SERIES_MAX = 100;
@@ -40,10 +44,16 @@ interface Group {
 
 export class Interleaving {
   readonly #samples = new BoundedMap<Sample>(32);
-  /** Apart from the samples, so these end in time also if the values of very many topics do not fit. */
+  /**
+   * The sampled values.
+   * They are cached separately from `#samples`, so that sampling still ends if there are too many topics to keep all their values.
+   */
   readonly #columns = new BoundedMap<Map<string, (Cell | undefined)[]>>(32);
 
-  /** Warns of the mixed series among a message's readings. To save time, only first messages and those after a jump are sampled. */
+  /**
+   * Warns about the mixed series among a message's readings.
+   * To save time, sampling covers only a topic's first messages, and those after a jump in value.
+   */
   check(readings: readonly Reading[], hasJump: boolean, sink: ReadingSink): void {
     const place = readings[0]?.series.origin;
     if (place === undefined || readings.length < 2) return;
@@ -80,7 +90,7 @@ export class Interleaving {
   }
 }
 
-/** A message is one row, unless its last series also comes at another time. */
+/** Splits a message's readings into rows. A message is one row, unless its last series occurs with several times. */
 function rowsOf(readings: readonly Reading[]): Iterable<readonly Reading[]> {
   const { series, time } = readings.at(-1) as Reading;
   const hasRows = readings.some((other) => other.time !== time && other.series.name === series.name);
@@ -91,7 +101,7 @@ function findMixed(columns: ReadonlyMap<string, Column>): Map<string, string> {
   const mixed = new Map<string, string>();
   for (const [labelName, labels] of columns) {
     const groups = groupsOf(labels);
-    // A phase lasts for several rows, and a sensor mostly has one.
+    // Find a label that keeps returning for single rows, as a sensor does. A phase of a process would last for several rows.
     const visitor = groups.find(({ turns, rows }) => turns >= TURNS_MIN && turns > rows.length / 2);
     const field = labelName.slice(labelName.lastIndexOf('.') + 1);
     if (visitor === undefined || isState(field, groups)) continue;
@@ -104,7 +114,7 @@ function findMixed(columns: ReadonlyMap<string, Column>): Map<string, string> {
   return mixed;
 }
 
-/** Returns no groups for a column that cannot name sensors. */
+/** Groups the rows by the column's value. Returns no groups if the column cannot hold sensor names. */
 function groupsOf(labels: Column): Group[] {
   const groups = new Map<Cell, Group>();
   let previous: Cell | undefined;
@@ -121,7 +131,10 @@ function groupsOf(labels: Column): Group[] {
   return [...groups.values()].filter(({ rows }) => rows.length >= TURNS_MIN);
 }
 
-/** A switch, a state or an alarm has its own levels too. */
+/**
+ * Returns whether a field is a switch, a state or an alarm.
+ * Such a field also splits the readings into separate ranges, but does not name sensors.
+ */
 function isState(field: string, groups: readonly Group[]): boolean {
   const { quality, suffix, isValue } = keyOf(field);
   if (quality !== null || suffix !== null || isValue || groups.every(({ label }) => label === 0 || label === 1)) return true;
@@ -141,7 +154,10 @@ function levelOf(column: Column, { rows }: Group): Level | null {
   return count < TURNS_MIN ? null : level;
 }
 
-/** A number that is fixed for each label, such as an address or a setpoint, is no measurement. */
+/**
+ * Returns whether two ranges seem to come from different sensors.
+ * At least one range must vary, because a number that is fixed for each label, such as an address or a setpoint, is not a measurement.
+ */
 function isOtherSensor(one: Level, other: Level | null): boolean {
   return other !== null && areApart(one, other) && (one.least < one.greatest || other.least < other.greatest);
 }

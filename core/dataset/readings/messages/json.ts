@@ -1,4 +1,8 @@
-/** Walks through a JSON message, and finds its values with their sensors, times, units and quality (docs/spec/messages.md). */
+/**
+ * Walks through a machine's JSON message, and finds each value with its sensor, time, unit and quality (docs/spec/messages.md). A value
+ * belongs to a series that is named after the MQTT topic and the value's path. It inherits its time, quality and *labels*, the fields that
+ * identify its sensor, from the objects around it. The owner can override the detection with a *rule* for the topic.
+ */
 
 import type { Key } from '../../fields/keys.ts';
 import type { SeriesName } from '../readings.ts';
@@ -34,26 +38,32 @@ const NO_KEYS: readonly string[] = [];
 export interface Job extends Judge {
   readonly text: string;
   readonly arrivalMs: number;
-  /** Whether a rule for this topic chooses the arrival. The source's time field does not apply to SenML. */
+  /**
+   * Whether this topic's rule says to use the arrival time.
+   * SenML needs this flag, because the source's general time field does not apply to it.
+   */
   readonly isByArrival: boolean;
   readonly names: Names;
   readonly sensors: Sensors;
-  /** What the source needs of a long list, apart from its rule. `picked` and `sold` mean one of its positions. */
+  /**
+   * Returns how the source already uses a long list, regardless of the rule.
+   * `picked` and `sold` mean that the owner has chosen or sold one of the list's positions.
+   */
   needOf(list: string, length: number): 'nothing' | 'picked' | 'sold' | 'stored' | undefined;
 }
 
-/** What a value takes over from the objects around it. */
+/** What a value inherits from the objects around it. */
 interface Scope {
   readonly series: SeriesName;
   /** The path as a rule spells it, with a dot at its end. It leaves out the entries of lists. */
   readonly path: string;
   readonly depth: number;
   readonly isHex: boolean;
-  /** Set for tags, whose labels the object around them has read. */
+  /** Set inside a `tags` object, whose labels were already read with the enclosing object. */
   readonly tags: Fields | undefined;
   readonly context: Context;
   readonly around: Around | null;
-  /** Set inside a long list, whose answer also covers the lists in it. */
+  /** Set inside a long list. The choice of how to read that list also applies to the lists nested in it. */
   readonly within: 'positions' | 'sample' | null;
 }
 
@@ -72,7 +82,7 @@ export class JsonValues {
     this.#job = job;
   }
 
-  /** @throws Refusal */
+  /** Collects all values of the message. @throws Refusal */
   read(series: SeriesName, json: Json, arrival: When): void {
     const { time, sensor } = this.#job.rule;
     const { when, values, sender } = this.#body;
@@ -113,7 +123,10 @@ export class JsonValues {
     else this.#found.add(series, context, value, scope.isHex ? 'hex' : key?.isValue ? 'value' : 'field');
   }
 
-  /** Entries with their own name or time need no position, so there may be any number of them. */
+  /**
+   * Returns whether a list is too long to make a series of each position without asking the owner.
+   * Entries with their own name or time are not named by position, so there may be any number of them.
+   */
   #isLongList(list: readonly Json[], scope: Scope): boolean {
     const { lists } = this.#job.rule;
     if (!isLong(list, () => lists?.startsWith('samples') || rateOf(scope.around, undefined) !== null)) return false;
@@ -163,13 +176,17 @@ export class JsonValues {
     for (const [index, entry] of list.entries()) {
       if (isObject(entry)) this.#takeObject(entry, inner, index);
       else if (this.#isPair(entry)) {
-        // Pairs look like a time and a value, but nothing says so. Their places in the list would make wrong series.
+        // The pair looks like a time and a value, but the message does not say so.
+        // It is set aside, because naming it by its position would create wrong series.
         this.#found.setAside('unclear-time', scope.series);
       } else this.#take(entry, key, { ...inner, series: this.#job.names.below(scope.series, prefix + index, scope.series.unit) });
     }
   }
 
-  /** `index` is the object's place in a list. It names the object only if neither a name nor a time does. */
+  /**
+   * Collects the values of an object. `index` is the object's position in a list.
+   * It becomes part of the series' name only if the object has neither a name nor a time.
+   */
   #takeObject(object: JsonObject, scope: Scope, index: number | null): void {
     if (++this.#objects > 2 * VALUES_MAX) throw new Refusal('large-message');
     if (scope.series.name.length > 10 * NAME_LENGTH_MAX) {
@@ -218,7 +235,7 @@ export class JsonValues {
       if (isAboveDoubt(key, fields, scope.path, context)) context = { ...context, flag: null };
       if (isInstant(key) && this.#job.rule.time === undefined)
         context = { ...context, doubts: [{ reason: 'unclear-time', example: text }] };
-      // A label is right also while it puts the values beside it in question.
+      // An uncertain label casts doubt on the values beside it, but the label's own value can always be stored.
       if (context.identity.possible?.has(scope.path + text))
         context = { ...context, identity: context.identity.certain ?? context.identity };
       const path = typeof value === 'object' ? `${scope.path}${text}.` : '';
@@ -237,7 +254,7 @@ export class JsonValues {
     }
   }
 
-  /** Returns undefined for a field that is no value. */
+  /** Returns a field's unit, null if it has none, or undefined if the field is not a reading. */
   #unitOf({ text, isValue }: Key, { series }: Scope): string | null | undefined {
     if (this.#body.unitOf !== undefined) return this.#body.unitOf(text);
     if (isValue) return series.unit;
@@ -264,7 +281,7 @@ export class JsonValues {
   #readTime(fields: Fields, { path, depth }: Scope, context: Context): MainTime | null {
     const chosen = this.#job.rule.time;
     if (chosen !== undefined) {
-      // A time field may also be named from the top of the values.
+      // A rule may also give the time field relative to the part of the message that holds the values.
       const start = this.#body.path ?? '';
       const within = depth > 0 && chosen.startsWith(start) ? path : path.slice(start.length);
       const value = chosen === 'arrival' ? undefined : valueAt(fields.object, chosen, within);
@@ -290,7 +307,7 @@ export class JsonValues {
   #labelsIn(fields: Fields, path: string, placement: Placement, used: readonly string[], context: Context): Label[] {
     const chosen = this.#job.rule.sensor;
     if (chosen === undefined) {
-      // Such a device has a topic of its own.
+      // A device with a known format, such as Tasmota or Shelly, has its own topic, and so needs no labels.
       const isOneSensor = this.#body.timeKey !== undefined && placement === 'alone' && !fields.hasValue;
       return isOneSensor ? [] : labelsIn(fields, path, placement, used);
     }

@@ -1,4 +1,8 @@
-/** Finds the fields that say whose values an object has (docs/spec/messages.md). */
+/**
+ * Finds the *labels* in a machine's JSON message: the fields, such as `deviceId` or `channel`, that say which sensor the values come from
+ * (docs/spec/messages.md). The decoder needs them to separate sensors that share one MQTT topic.
+ * Labels are recognized by their keys and values, and each gets a strength that says how certain this is.
+ */
 
 import { anyOf } from '../../fields/any-of.ts';
 import type { Key } from '../../fields/keys.ts';
@@ -7,18 +11,24 @@ import type { Fields } from './fields.ts';
 import { timeOf } from './times.ts';
 import { type Json, type JsonObject, shortened, valueOfText } from './values.ts';
 
-/** Another value of a `sure` label is another sensor, and of a `possible` one a question. A `counter` may just count messages. */
+/**
+ * How certain it is that a label names a sensor. A new value of a `sure` label means another sensor.
+ * A new value of a `possible` label raises a question to the owner. A `counter` may only count messages.
+ */
 export type Strength = 'sure' | 'possible' | 'counter';
 
 export interface Label {
   readonly path: string;
   readonly value: string;
   readonly strength: Strength;
-  /** Set for a sure label whose values may also follow each other, as samples and phases do. */
+  /** Set for a sure label that may also number consecutive samples or process phases, rather than sensors. */
   readonly maySucceed?: true;
 }
 
-/** An object is alone, an entry of a list with its own time, or an entry that only its position would name. */
+/**
+ * Where an object occurs: `alone` outside a list, as a `row` of a list with its own time or name, or as an `entry` that only its position
+ * identifies.
+ */
 export type Placement = 'alone' | 'row' | 'entry';
 
 const SHORT_NAME = /^(?=.*[g-z])[a-z].{0,19}$/i;
@@ -30,25 +40,28 @@ const UUID = /^[\da-f]{8}-[\da-f]{4}-/i;
 const TYPE_OF_MESSAGE =
   anyOf(`u?int(?:eger)?\\d* float\\d* double number real long bool(?:ean)? string periodic cyclic changed? event update
   report telemetry heartbeat data`);
-/** A German *Probe* is a sample. */
+/** Matches keys that may number samples or phases. `probe` is included because it is German for a sample. */
 const SAMPLE_OR_PHASE = anyOf('probe(?:nr|no|num|number|nummer) phase(?:id|nr|no|num|number|nummer|name)?');
 const ELECTRICAL_PHASE = /^(?:L[123]|[ABC])$/i;
 const LABEL_LENGTH_MAX = 80;
 /** A greater number under `sensor` or `meter` is taken for the measurement. */
 const DEVICE_NUMBER_MAX = 16;
 
-/** Whether the field's value is part of the path of the object's series. */
+/** Returns whether a field names the object's sensor so clearly that its value becomes part of the series' path. */
 export function namesOwner({ text, owner }: Key, object: JsonObject, isEntry: boolean): boolean {
   if (owner === null || !isLabelValue(object[text])) return false;
   const value = String(object[text]);
-  // Sensors may share a topic. But a bare number or a long id often counts messages instead.
+  // An `id` counts only if it is a short name or stands beside a `model`, because a bare number or a long id often counts messages.
   if (text === 'id' && (typeof object.model === 'string' || SHORT_NAME.test(value))) return true;
   if (owner === 'in-entry') return isEntry || (text === 'name' && (object.value !== undefined || object.v !== undefined));
   // In `{"sensor": 21.5}`, the number is the measurement.
   return owner === 'always' || typeof valueOfText(value) === 'string';
 }
 
-/** An entry that names both its device and its quantity needs no UUID for that. Its UUID is the reading's own. */
+/**
+ * Returns whether an entry's `id` identifies the single reading rather than a sensor.
+ * This is assumed if the id is a UUID, and other fields already name the device and the quantity.
+ */
 export function hasReadingId({ object, keys }: Fields): boolean {
   if (typeof object.id !== 'string' || !UUID.test(object.id)) return false;
   return keys.some(({ owner }) => owner === 'always') && keys.some(({ label, word }) => label === 'quantity' && /.name$/.test(word));
@@ -91,7 +104,10 @@ export function labelsIn(fields: Fields, path: string, placement: Placement, use
   return labels;
 }
 
-/** Some gateways put the values themselves under `tags`. */
+/**
+ * Returns whether the object has values beside its `tags`.
+ * Only then are the tags labels, because some gateways put the values themselves under `tags`.
+ */
 export function hasTaggedValues({ object, keys }: Fields): boolean {
   return keys.some((key) => key.isValue || (/^(?:fields|values|metrics|data|gauge|counter)$/.test(key.word) && object[key.text] !== null));
 }
@@ -105,13 +121,18 @@ function strengthInHeader(header: Key, key: Key, inner: Fields, areTags: boolean
   return strengthOf(key, inner, isPoint, 'alone');
 }
 
+/**
+ * Rates how certain it is that a field names a sensor. Returns null if the field is not a label.
+ * `isPoint` says that the object is one data point, which its other fields describe.
+ */
 function strengthOf(key: Key, fields: Fields, isPoint: boolean, placement: Placement): Strength | null {
   const value = fields.object[key.text];
   if (key.label === 'never' || key.isValue || (typeof value === 'number' && !Number.isInteger(value))) return null;
   const isText = isName(fields, key);
   const isWhole = !isText && (typeof value !== 'string' || /^\d+$/.test(value));
   const isItem = isPoint || placement !== 'alone';
-  // A unit that belongs to no certain value must not change unnoticed. In Modbus, `unit` is the address.
+  // Treat a unit that cannot be assigned to a value as a possible label, so that a change is noticed.
+  // In Modbus, a numeric `unit` is the device's address.
   if (key.isUnit) return (isText ? !fields.hasValue && fields.units().size === 0 : isWhole && key.word !== 'u') ? 'possible' : null;
   switch (key.label) {
     case 'id':
@@ -159,7 +180,10 @@ function isHardwareId(id: string, fields: Fields): boolean {
   return BUS_ADDRESS.test(id) || (SERIAL_NUMBER.test(id) && fields.keys.slice(0, 100).some(isKind));
 }
 
-/** A device keeps its id when somebody renames it. */
+/**
+ * Returns whether the object also has an id for the thing that `name` names.
+ * The id is the better label, because it survives when the device is renamed.
+ */
 function hasIdFor(name: Key, { keys, headers }: Fields): boolean {
   const noun = name.word.slice(0, 3);
   if (headers.slice(0, 10).some(({ fields }) => hasIdFor(name, fields))) return true;

@@ -1,4 +1,8 @@
-/** Remembers the recent range of each series, and judges values beside a doubtful mark by it (docs/spec/messages.md). */
+/**
+ * A machine's message may carry a quality mark that does not clearly say whether the measurement failed.
+ * The value may then be real, or only a placeholder such as 0.
+ * This module remembers the recent range of each series, called its *level*, and uses it to tell the two apart (docs/spec/messages.md).
+ */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import { isPlaceholder, type Level, restsAtZero } from '../../fields/placeholders.ts';
@@ -25,12 +29,12 @@ interface Recent extends Level {
 export class Levels {
   readonly #recent = new BoundedMap<Recent>(32);
 
-  /** Notes a reading without a flag. Returns whether it lies apart from the recent ones. */
+  /** Adds a reading without a doubtful mark to its series' range. Returns whether the reading is far outside the recent range. */
   trust({ origin }: SeriesName, value: ReadingValue): boolean {
     if (typeof value !== 'number') return false;
     const recent = this.#recent.get(origin);
     if (recent === undefined) {
-      // The copy lets go of the message, of which the origin may be a slice.
+      // Copy the key, because the string may be a slice that would keep the whole message in memory.
       this.#recent.set(structuredClone(origin), { least: value, greatest: value, blockLeast: value, blockGreatest: value, count: 1 });
       return false;
     }
@@ -49,7 +53,10 @@ export class Levels {
     return isApart;
   }
 
-  /** Returns whether to store a reading with a flag, and warns if so. A placeholder is set aside. */
+  /**
+   * Returns whether to store a reading that has a doubtful mark. A placeholder is reported as bad and not stored.
+   * Any other value is stored with a warning.
+   */
   admits(series: SeriesName, value: ReadingValue, { verdict, example }: Flag, sink: ReadingSink): boolean {
     const about = { series: series.name, example };
     const level = this.#recent.get(series.origin);

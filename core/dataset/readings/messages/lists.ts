@@ -1,4 +1,8 @@
-/** Recognises lists that may be the samples of one sensor, and gives samples their times (docs/spec/messages.md). */
+/**
+ * Helps to decode arrays in a machine's JSON message (docs/spec/messages.md). Each position of a short array becomes its own series.
+ * A long array may instead hold consecutive samples of one sensor, such as a vibration signal.
+ * This module recognizes long arrays, finds their sample rate, and computes the time of each sample.
+ */
 
 import { anyOf } from '../../fields/any-of.ts';
 import { keyOf } from '../../fields/keys.ts';
@@ -7,7 +11,7 @@ import type { Time } from './times.ts';
 import { DEPTH_MAX, isObject, type Json, type JsonObject, startsOf } from './values.ts';
 
 const POSITIONS_MAX = 64;
-/** The limit if the message or its rule says that there are samples. */
+/** The lower limit of positions that applies if the message or the owner's rule says that there are samples. */
 const POSITIONS_BESIDE_SAMPLES_MAX = 8;
 const RATE = anyOf('(?:sampl(?:e|ing)(?:rate|freq|frequency) samplespersec(?:ond)? sps fs odr abtast(?:rate|frequenz))(?:hz)?');
 const POSITION = /\.\d+(?=[. ]|$)/g;
@@ -24,7 +28,10 @@ export function listsAbove(series: string): string[] {
   return startsOf(series, POSITION);
 }
 
-/** JavaScript writes a typed array as an object with the keys 0, 1, 2 and so on. */
+/**
+ * Returns the entries of a list, or null for any other value.
+ * A long object with the keys 0, 1, 2 and so on counts as a list, because JavaScript serializes a typed array that way.
+ */
 export function entriesOf(value: Json): readonly Json[] | null {
   if (!isObject(value)) return Array.isArray(value) ? value : null;
   const isList = value[POSITIONS_MAX] !== undefined && Object.keys(value).every((key, place) => key === String(place));
@@ -35,7 +42,10 @@ export function isLong(list: readonly Json[], hasSamples: () => boolean): boolea
   return (list.length > POSITIONS_BESIDE_SAMPLES_MAX && hasSamples()) || positionsIn(list, 0) > POSITIONS_MAX;
 }
 
-/** An inner list that is long by itself counts as one position, because it gets its own answer. */
+/**
+ * Counts a list's positions, including nested ones.
+ * An inner list that is long by itself counts as one position, because it is handled separately.
+ */
 function positionsIn(value: Json | undefined, depth: number): number {
   if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return 1;
   if (isObject(value)) return Object.values(value).reduce<number>((most, part) => Math.max(most, positionsIn(part, depth + 1)), 1);
@@ -43,7 +53,10 @@ function positionsIn(value: Json | undefined, depth: number): number {
   return depth > 0 && count > POSITIONS_MAX ? 1 : count;
 }
 
-/** Returns the samples in a second. `chosen` is a number or a field. */
+/**
+ * Returns the number of samples per second, or null if it is unknown.
+ * `chosen` is the owner's setting: a number, or the field that holds the rate.
+ */
 export function rateOf(around: Around | null, chosen: string | undefined): number | null {
   let rate = positive(chosen);
   for (let each = around; rate === null && each !== null; each = each.outer)
@@ -51,7 +64,7 @@ export function rateOf(around: Around | null, chosen: string | undefined): numbe
   return rate;
 }
 
-/** An object can have thousands of lists, and each asks for its rate. */
+/** Caches each object's sample rate, because an object can have thousands of lists that all need it. */
 const statedRates = new WeakMap<JsonObject, number | null>();
 
 function statedRate(object: JsonObject): number | null {

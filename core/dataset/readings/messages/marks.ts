@@ -1,4 +1,8 @@
-/** Applies an object's marks of quality to its values (docs/spec/messages.md). */
+/**
+ * A machine's JSON message may contain *quality marks*: fields such as `quality` or `status` that say whether a measurement succeeded.
+ * This module finds the marks of one JSON object, and records their verdicts in the context of the values that they apply to
+ * (docs/spec/messages.md). quality.ts decides what each mark means.
+ */
 
 import { type Key, keyOf } from '../../fields/keys.ts';
 import type { Rule } from '../machine-readings.ts';
@@ -60,7 +64,10 @@ export function detailsIn(job: Judge, fields: Fields, shared: Context): Map<stri
   return details;
 }
 
-/** Whether the field is the doubtful mark, or only describes the value beside it. Such a field is right in any case. */
+/**
+ * Returns whether a field is exempt from a doubtful quality mark.
+ * This is true for the mark itself, and for fields that only describe the measured value.
+ */
 export function isAboveDoubt(key: Key, fields: Fields, path: string, { flag }: Context): boolean {
   if (flag === null) return false;
   if (flag.field === path + key.text) return true;
@@ -69,7 +76,10 @@ export function isAboveDoubt(key: Key, fields: Fields, path: string, { flag }: C
   return typeof value === 'string' || key.label !== null || key.time !== null || key.quality !== null;
 }
 
-/** In `{"temp": {"value": 1, "q": 0}}`, the field `temp.q` says nothing about the other values of the message. */
+/**
+ * Returns whether a quality field belongs to one nested value.
+ * In `{"temp": {"value": 1, "q": 0}}`, the field `temp.q` says nothing about the other values of the message.
+ */
 function marksInnerValue(object: JsonObject, field: string): boolean {
   const parts = field.split('.');
   return parts.some((part, at) => {

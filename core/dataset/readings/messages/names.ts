@@ -1,4 +1,7 @@
-/** Reuses the names of series. Building and comparing them for each message would be slow. */
+/**
+ * Caches the series names that the MQTT decoder builds from a topic and a JSON path, such as `plant/press.motor.temp`.
+ * Most messages repeat the same names, and building and comparing them for each message would be slow.
+ */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { SeriesName } from '../readings.ts';
@@ -7,13 +10,15 @@ import { NAME_LENGTH_MAX, seriesBelow } from './values.ts';
 export class Names {
   readonly #children = new BoundedMap<Map<string, SeriesName>>(8);
 
+  /** Returns the series for the field `part` inside `parent`. */
   below(parent: SeriesName, part: string, unit: string | null = null): SeriesName {
     const length = parent.name.length + part.length + (unit?.length ?? 0);
     if (length > NAME_LENGTH_MAX) return seriesBelow(parent, part, unit);
     const children = this.#children.get(parent.origin) ?? this.#children.set(parent.origin, new Map());
     const earlier = children.get(part);
     if (earlier?.unit === unit) return earlier;
-    // A line feed would give two names one origin. The journal refuses the name either way.
+    // Line feeds separate the parts of a series' `origin`, so one inside a key could give two names the same origin.
+    // Replacing it is harmless, because a name with either character is never stored.
     const series = seriesBelow(parent, part.replaceAll('\n', '\r'), unit);
     children.set(part, series);
     this.#children.grow(200 + 2 * length);

@@ -1,4 +1,8 @@
-/** Shows what a source with the given rules would make of a topic's recent messages (docs/spec/messages.md). */
+/**
+ * Lets an owner try out decoding rules before applying them to a connected machine. It decodes the recent messages of one MQTT topic
+ * without storing anything. For each message, it lists the readings, the values that would be rejected (*set aside*), and those that would
+ * get a warning (docs/spec/messages.md).
+ */
 
 import { visibleLine } from '../../../base/visible-text.ts';
 import type { ChangeSink, Message } from '../machine-readings.ts';
@@ -8,7 +12,7 @@ import { type DecoderOptions, MessageDecoder } from './decoder.ts';
 const MESSAGES_MAX = 10;
 const FIELDS_MAX = 200;
 const ROWS_MAX = 100;
-/** The first samples show how a list is read, and leave room for the other series. */
+/** The maximum number of rows for one series. A few samples are enough to show how a list is read, and leave room for the other series. */
 const ROWS_OF_SERIES_MAX = 3;
 const TEXT_LENGTH_MAX = 2000;
 const LINE_LENGTH_MAX = 300;
@@ -23,7 +27,7 @@ interface MessagePreview {
 
 const lineOf = (text: string, length = LINE_LENGTH_MAX) => visibleLine(text.slice(0, length));
 
-/** `messages` are those of one topic, oldest first. */
+/** Returns a preview of each recent message, and the fields that a rule can name. `messages` are those of one topic, oldest first. */
 export function previewOf(messages: readonly Message[], options: DecoderOptions): { fields: string[]; messages: MessagePreview[] } {
   const decoder = new MessageDecoder(options);
   const recent = messages.slice(-MESSAGES_MAX);

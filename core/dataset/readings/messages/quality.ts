@@ -1,4 +1,9 @@
-/** Reads the fields with which a message marks its values as good or bad (docs/spec/messages.md). */
+/**
+ * Interprets the *quality marks* in a machine's JSON message: fields such as `quality`, `status` or `q` that say whether a measurement
+ * succeeded (docs/spec/messages.md). The verdict is `good`, `bad`, one of the doubtful verdicts `fault` and `unclear`, or null if the field
+ * says nothing about quality. Manufacturers use the same codes differently, so the verdict also depends on the field's earlier codes, and
+ * on the owner's rule for the MQTT topic.
+ */
 
 import { anyOf } from '../../fields/any-of.ts';
 import { BoundedMap } from '../../fields/bounded-map.ts';
@@ -24,7 +29,7 @@ import { isObject, type Json } from './values.ts';
 
 const CODE_KEY = anyOf('code symbol name text value id');
 const TEXT_LENGTH_MAX = 300;
-/** The bad codes of OPC Classic end here. Its uncertain codes look like percentages. */
+/** The highest bad quality code of OPC Classic. Its codes for uncertain quality are higher, and look like percentages. */
 const CLASSIC_BAD_MAX = 32;
 /** Codes up to this one may be grades on a maker's own scale. */
 const GRADE_MAX = 10;
@@ -38,13 +43,16 @@ interface Mark extends QualityField {
   readonly hasGoodCodes: boolean;
 }
 
-/** What the codes of a topic's field have shown. No single unknown code may change how later ones are read. */
+/**
+ * What earlier codes in one field of a topic have revealed about the field's convention.
+ * A single unknown code must not change how later codes are read.
+ */
 interface History {
-  /** The code 0 is good for some makers and bad for others. After a good code such as 192, it is bad. */
+  /** Whether a known good code such as 192 has occurred. The code 0 then counts as bad, although some manufacturers use it for good. */
   hasGoodCode: boolean;
   hasGoodZero: boolean;
   percentages: number;
-  /** Above 0 while a lone `q` mostly holds 192. */
+  /** Positive while a field `q` among several values mostly holds 192, the good code of OPC Classic. */
   classicWeight: number;
 }
 
@@ -62,7 +70,10 @@ export class Qualities {
     return isChosen || verdict === 'unclear' || verdict === 'fault' ? listedIn(rule.good, value) : verdict;
   }
 
-  /** Judges the field that the owner has named. A fault in it is about the measurement. */
+  /**
+   * Judges the field that the owner's rule names as the quality.
+   * A fault in this field is known to concern the measurement, so it counts as bad.
+   */
   chosenVerdictOf(topic: string, fields: Fields, value: Json, { quality = '', good }: Rule): Verdict {
     if (good !== undefined) return listedIn(good, value);
     const key = keyOf(quality.slice(quality.lastIndexOf('.') + 1));
@@ -118,7 +129,10 @@ export class Qualities {
     return code !== 0 && isUaGood(code) ? 'good' : this.#judgeSmallCode(mark, code);
   }
 
-  /** Among several values, `q` is a reactive power or a flow, unless it mostly holds codes of OPC Classic. */
+  /**
+   * Judges a field `q` that stands among several values.
+   * It is taken for a reactive power or a flow, unless it mostly holds quality codes of OPC Classic.
+   */
   #judgeLoneQ(mark: Mark, code: number): Verdict {
     const history = this.#historyOf(mark);
     const weight = history.classicWeight;
@@ -168,7 +182,10 @@ function verdictOfWord(mark: Mark, text: string): Verdict {
   return verdict === 'unclear' && !isBesideValue && (fields.hasStatistics || fields.keys.length === 1) ? null : verdict;
 }
 
-/** A limit alarm is data, but a list of good codes decides about it too. */
+/**
+ * Returns whether a text reports a limit alarm.
+ * An alarm normally says nothing about quality, but if the owner has listed the good codes, that list applies to alarms too.
+ */
 function isAlarmCode({ role, isBesideValue }: Mark, text: string): boolean {
   const { word } = keyOf(text.slice(0, 100));
   if (!ALARM.test(word) || role === 'state' || role === 'code') return false;

@@ -1,4 +1,7 @@
-/** Finds the owner's rule for a topic, and the fields that it names (docs/spec/messages.md). */
+/**
+ * An owner can write *rules* that say how to read the messages of MQTT topics, for example which JSON field holds the time. This module
+ * finds the rule whose topic filter matches a topic, and looks up the fields that a rule names by dotted paths (docs/spec/messages.md).
+ */
 
 import type { Rule } from '../machine-readings.ts';
 import { isTime, timeOf } from './times.ts';

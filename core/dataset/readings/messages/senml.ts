@@ -1,4 +1,7 @@
-/** Reads SenML in JSON (RFC 8428). A base field applies to its own record and the later ones, until another replaces it. */
+/**
+ * Decodes MQTT messages in SenML, a standard JSON format for sensor readings (RFC 8428). A message is a list of records, called a *pack*.
+ * A base field, such as the base name `bn`, applies to its own record and all later ones, until another record replaces it.
+ */
 
 import { keyOf } from '../../fields/keys.ts';
 import { sureSpelling } from '../../units/spelling.ts';
@@ -9,7 +12,7 @@ import type { Job } from './json.ts';
 import { isTime, timeOfSeconds, type When } from './times.ts';
 import { exactValue, isObject, type Json, type JsonObject, Refusal, seriesBelow } from './values.ts';
 
-/** Smaller times count from now. */
+/** In SenML, a time below this number of seconds is relative to now. */
 const ABSOLUTE_FROM = 2 ** 28;
 /** RFC 9100 adds 16 to version 10 for a pack with secondary units. */
 const VERSION = 10;
@@ -38,7 +41,7 @@ export function readSenml(pack: readonly JsonObject[], topic: SeriesName, arriva
   let baseSum: Numeric = 0;
   for (const record of pack) {
     const version = Number(numberIn(record.bver) ?? VERSION);
-    // A label that ends with `_` changes the meaning of the pack.
+    // Refuse an unknown version, and any key that ends with `_`. Such a key is an extension that changes the meaning of the pack.
     if ((version > VERSION && version !== VERSION_WITH_MORE_UNITS) || Object.keys(record).some((key) => key.endsWith('_')))
       throw new Refusal('bad-message');
     baseName = textIn(record.bn) ?? baseName;
@@ -99,7 +102,7 @@ function whenOf(base: number, offset: number, arrival: When): When {
   return { ms: arrival.ms + before.ms + Math.floor(ns / 1e6), ns: ns % 1e6 };
 }
 
-/** Adds decimals, because doubles make 0.30000000000000004 of 0.1 and 0.2. */
+/** Adds a base and a value in decimal arithmetic, because floating point would give 0.30000000000000004 for 0.1 + 0.2. */
 function plus(base: Numeric, value: Numeric): ReadingValue | null {
   if (base === 0) return typeof value === 'bigint' ? exactValue(value) : value;
   if (!Number.isFinite(Number(base)) || !Number.isFinite(Number(value))) return null;

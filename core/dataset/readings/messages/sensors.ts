@@ -1,6 +1,8 @@
 /**
- * Gives each sensor on a topic its own series (docs/spec/messages.md). The first sensor claims the plain name.
- * Its labels become part of the series' origin, so the journal remembers the claim.
+ * Gives each sensor its own series when several sensors share one MQTT topic (docs/spec/messages.md).
+ * Sensors are told apart by *labels*, which are fields such as `deviceId`.
+ * The first sensor *claims* the plain series name, and later sensors get their label values appended to it.
+ * The labels are written into the series' `origin`, an internal identifier that is stored with the readings, so a claim survives a restart.
  */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
@@ -10,10 +12,13 @@ import { Succession } from './succession.ts';
 import type { When } from './times.ts';
 import { NAME_LENGTH_MAX, seriesBelow, shortened } from './values.ts';
 
-/** No stored name has a tab. In an origin, one comes before the labels, and another before the mark of a series of codes. */
+/**
+ * Separates the parts of an origin: the path, the labels, and the marker for a series of codes.
+ * A tab is safe, because no stored name contains one.
+ */
 export const SEPARATOR = '\t';
 const POSITIONS_MAX = 64;
-/** An id with this many different values counts messages. */
+/** An id field with more different values than this is taken for a message counter. */
 const IDS_MAX = 200;
 
 /** The labels that apply to a value. */
@@ -47,7 +52,10 @@ export interface Slot {
 
 export interface SensorOptions {
   readonly picks?: readonly string[] | undefined;
-  /** Gives all sensors of a shared name their labels. A source may see another sensor first, so the plain name would be no safe pick. */
+  /**
+   * Set while the owner browses for series to record. All sensors that share a name then get their labels appended, because a different
+   * sensor may claim the plain name once recording starts.
+   */
   readonly isBrowsing?: boolean | undefined;
 }
 
@@ -64,7 +72,7 @@ interface Claim {
 }
 
 interface Ids {
-  /** The checksum of the first message with each id. Null once the ids have turned out to count. */
+  /** The checksum of the first message with each id. Null once the field has turned out to be a message counter. */
   seen: Map<string, number> | null;
   latest: string;
   isNoCounter: boolean;
@@ -84,7 +92,10 @@ export class Sensors {
     this.#isBrowsing = isBrowsing;
   }
 
-  /** Reuses the last identity at this place if the labels are the same, which saves looking up a new key for each value. */
+  /**
+   * Returns the identity for a set of labels.
+   * Reuses the series' last identity if the labels are the same, which saves looking up a new key for each value.
+   */
   identityAt({ origin }: SeriesName, labels: readonly Label[], isChosen: boolean): Identity {
     const last = this.#identities.get(origin);
     const isSame = ({ path, value, strength }: Label, at: number) =>
@@ -95,7 +106,10 @@ export class Sensors {
     return this.#identities.set(origin, identity);
   }
 
-  /** An id that counts messages neither jumps nor returns with other content. If one does, several sensors may take turns. */
+  /**
+   * Returns whether an id that looked like a message counter may name several alternating sensors instead.
+   * The signs are that the id jumps, or that it returns with different content.
+   */
   takesTurns(place: string, { path, value }: Label, checksum: () => number): boolean {
     const key = `${place}\n${path}`;
     const ids = this.#ids.get(key) ?? this.#ids.set(key, { seen: new Map(), latest: value, isNoCounter: false });
@@ -111,6 +125,7 @@ export class Sensors {
     return ids.isNoCounter && ids.seen !== null && ids.seen.size > 1;
   }
 
+  /** Returns the series in which to store a value, given its plain name and its labels. */
   attribute(plain: SeriesName, slot: Slot | null, given: Identity, when: When, sink: ReadingSink): Attribution {
     const identity = given.serial === undefined ? given : this.#withoutSuccession(plain, given, given.serial, when, sink);
     const settled = this.#settled.get(identity.key) ?? this.#settled.set(identity.key, new Map());
@@ -124,7 +139,10 @@ export class Sensors {
     return attribution;
   }
 
-  /** A sample or phase that follows another counts as the first one, and so continues its series. */
+  /**
+   * Handles a label that numbers consecutive samples or phases, rather than sensors.
+   * Its value is replaced by the first one, so that the readings continue the same series.
+   */
   #withoutSuccession(plain: SeriesName, identity: Identity, serial: Label, when: When, sink: ReadingSink): Identity {
     const { labels, isChosen } = identity;
     const others = labels.filter((label) => label !== serial && isSure(label));
@@ -172,7 +190,7 @@ export class Sensors {
     return this.#join(own, labels, sink);
   }
 
-  /** A sensor keeps the name of its first position in a list. */
+  /** Yields the names that a sensor may already have claimed. A sensor that moves within a list keeps the name of its first position. */
   *#placesOf(plain: SeriesName, slot: Slot | null): Generator<SeriesName> {
     yield plain;
     if (slot === null || Number(slot.entry.name.slice(slot.list.name.length + 1)) >= POSITIONS_MAX) return;
@@ -209,7 +227,10 @@ export function moved({ name, unit, origin }: SeriesName, entry: SeriesName, par
   return { name: parent.name + name.slice(entry.name.length), unit, origin: parent.origin + origin.slice(entry.origin.length) };
 }
 
-/** A counter may skip or swap a few numbers. Very large ids are often times. */
+/**
+ * Returns whether two ids are too far apart for a counter. A counter may skip or swap a few numbers.
+ * Very large ids are exempt, because they are often times.
+ */
 function isJump(first: number, second: number): boolean {
   return Math.max(first, second) < 1e9 && Math.abs(second - first) > 10;
 }

@@ -1,4 +1,9 @@
-/** Keeps what a Sparkplug birth says about a device's metrics, and turns metrics into readings (docs/spec/machines.md). */
+/**
+ * Turns the metrics of one device into readings, for the industrial MQTT protocol Sparkplug B (docs/spec/machines.md).
+ * A device first sends a *birth* message, which declares each metric's name, type, unit and numeric *alias*.
+ * Later messages may carry only the alias, so this module remembers the declarations.
+ * Devices report only changes, so a value is *held*: it stays valid until the next change, or until it is reported as lost.
+ */
 
 import type { ChangeSink } from '../machine-readings.ts';
 import type { SeriesName, SetAside } from '../readings.ts';
@@ -14,7 +19,7 @@ const CONTROL = /^(?:bdSeq$|(?:Node|Device) Control\/)/;
 interface Definition {
   readonly name: string;
   readonly type: number;
-  /** Null for a metric that is no reading. */
+  /** Null for a metric that is not a reading, such as a control command. */
   series: SeriesName | null;
 }
 
@@ -24,23 +29,23 @@ export interface Delivery {
   readonly arrival: When;
   /** When the node's message before this one arrived. */
   readonly heardMs: number;
-  /** Whether the message is known to belong to the device's birth. Only then do aliases count. */
+  /** Whether the message is known to follow the remembered birth. Only then can its aliases be trusted. */
   readonly isOfBirth: boolean;
   readonly holds: boolean;
   readonly levels: Levels;
   readonly sink: ChangeSink;
 }
 
-/** A node's own metrics are a device too. */
+/** The state of one Sparkplug device. The metrics of the edge node itself are treated as a device too. */
 export class Device {
-  /** False without a birth, and if a later birth may have been missed. */
+  /** Whether the remembered birth is still valid. False if there was no birth, or if a later birth may have been missed. */
   isCurrent = false;
   bornMs: number | undefined;
   /** The number of remembered metrics, and one for the device. */
   size = 1;
   readonly #root: SeriesName;
   readonly #byName = new Map<string, Definition>();
-  /** An alias that cannot be used has the reason. */
+  /** Maps each alias to its metric, or to the reason why the alias cannot be used. */
   readonly #byAlias = new Map<bigint, Definition | SetAside>();
   readonly #held = new Set<SeriesName>();
   #isComplete = true;
@@ -69,7 +74,10 @@ export class Device {
     }
   }
 
-  /** Whether the metric uses its alias differently from the birth. That reveals a missed birth, also without a gap. */
+  /**
+   * Returns whether a metric uses its alias differently than the birth declared.
+   * This reveals a missed birth, even if no sequence number is missing.
+   */
   contradicts({ name, alias, type }: Metric): boolean {
     if (alias === undefined) return false;
     const definition = this.#byAlias.get(alias);
@@ -83,7 +91,7 @@ export class Device {
     this.#held.clear();
   }
 
-  /** The connection is lost. The caller ends the values that hold. */
+  /** Call this when the connection is lost. The caller is responsible for ending the held values. */
   reset(): void {
     this.isCurrent = false;
     this.#held.clear();
@@ -95,7 +103,7 @@ export class Device {
     const definition = name === undefined ? this.#findAlias(metric, delivery) : this.#findName(metric, name, delivery);
     if (typeof definition === 'string') {
       sink.setAside(definition, { series: this.#root.name, example: exampleOf(metric) });
-      // The change may belong to a value that holds.
+      // The unknown alias may have changed any of the held values, so end them all.
       if (name === undefined && definition === 'no-birth') this.loseHeld(sink, heardMs);
     } else if (metric.members !== undefined) {
       const inner = { ...delivery, sentMs: metric.ms ?? delivery.sentMs };
@@ -105,7 +113,7 @@ export class Device {
     } else if (definition.series !== null) {
       this.#give(metric, definition, this.#seriesOf(metric, definition, definition.series, sink), delivery);
     } else if (definition.type === TEMPLATE && (metric.isNull || metric.isBad)) {
-      // The members of this instance have no values now. That is rare, so the device's other values may end with them.
+      // The members of this template instance have lost their values. This is rare, so all held values of the device are ended.
       if (!metric.isHistorical) this.loseHeld(sink, heardMs);
     }
   }
@@ -132,7 +140,7 @@ export class Device {
     return { name, type, series: isSingleValue(type) ? seriesBelow(this.#root, name, metric.unit || knownUnit) : null };
   }
 
-  /** Follows a unit that changes. The journal decides whether the series can take it. */
+  /** Returns the metric's series, with the new unit if the unit has changed. The store of readings decides whether to accept that unit. */
   #seriesOf(metric: Metric, definition: Definition, declared: SeriesName, sink: ChangeSink): SeriesName {
     if (metric.unit === undefined || (metric.unit || null) === declared.unit) return declared;
     const series = { ...declared, unit: metric.unit.slice(0, UNIT_LENGTH_MAX + 1) || null };

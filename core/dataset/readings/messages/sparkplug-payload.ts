@@ -1,4 +1,8 @@
-/** Reads the protobuf of a Sparkplug B message, and gives a metric's value the meaning of its declared type. */
+/**
+ * Parses the protobuf payload of Sparkplug B, an industrial MQTT protocol. A payload is a list of *metrics*, which are named values.
+ * A metric's type is often declared only in an earlier *birth* message, so the parser keeps the raw value, and `valueOfMetric` converts it
+ * once the type is known.
+ */
 
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
 import { CLASSIC_BAD, CLASSIC_GOOD, isUaFailure, isUaGood, type Verdict, verdictOfFlag, verdictOfText } from '../../fields/quality.ts';
@@ -31,7 +35,7 @@ export interface Metric {
 
 export interface Payload {
   ms?: number;
-  /** Encoders for proto3 leave out a zero. */
+  /** The sequence number. It defaults to 0, because proto3 encoders omit a zero. */
   seq: number;
   readonly metrics: Metric[];
   /** About how many bytes of memory the payload takes. */
@@ -85,7 +89,7 @@ export function readPayload(bytes: Uint8Array, inflate?: Inflate): Payload {
   }
   payload.size += METRIC_BYTES * (METRICS_MAX - budget.metrics + 1);
   if (!isCompressed) return payload;
-  // Some encoders put the number and the time only on the envelope.
+  // Some encoders put the sequence number and the time only in the outer, uncompressed payload.
   const inner = readPayload(inflated(body, inflate));
   return { ...payload, ...inner, seq: inner.seq || payload.seq };
 }
@@ -125,7 +129,9 @@ const flag = (reader: BinaryReader, wire: number) => expecting(reader, wire, VAR
 const nested = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).bytes();
 const text = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).string(true);
 
-/** Metrics and properties have the same six fields for a value, in the same order. */
+/**
+ * Reads a raw value. Metrics and properties have the same six value fields in the same order, and `fieldIndex` says which of them this is.
+ */
 function readSent(reader: BinaryReader, place: number, wire: number): Sent {
   if (place <= 1) return { field: place === 0 ? 'int' : 'long', value: whole(reader, wire) };
   if (place === 2) return { field: 'float', value: shortestFloat32(expecting(reader, wire, BITS_32).float()) };
@@ -200,19 +206,22 @@ function readProperty(bytes: Uint8Array | undefined): Sent | undefined {
   return sent;
 }
 
-/** Data sets, files and arrays are no single values. */
+/** Returns whether a type is a single value, as opposed to a data set, a file or an array. */
 export function isSingleValue(type: number): boolean {
   return type >= 1 && type <= UUID;
 }
 
-/** Returns the type that a metric shows without a birth. An integer's field shows neither its width nor its sign. */
+/**
+ * Infers a metric's type without a birth message.
+ * Returns undefined for an untyped integer, because its field shows neither its width nor its sign.
+ */
 export function ownTypeOf({ type, sent, members }: Metric): number | undefined {
   if (type) return type;
   if (members !== undefined) return TEMPLATE;
   return sent && { float: DOUBLE, boolean: BOOLEAN, text: STRING, int: undefined, long: undefined }[sent.field];
 }
 
-/** Returns null if the value does not fit the type. */
+/** Converts a raw value to a reading of the declared type. Returns null if the value does not fit the type. */
 export function valueOfMetric(type: number, sent: Sent | undefined): ReadingValue | null {
   if (sent === undefined) return null;
   if (sent.field === 'float') return (type === FLOAT || type === DOUBLE) && Number.isFinite(sent.value) ? sent.value : null;

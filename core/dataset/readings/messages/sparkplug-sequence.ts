@@ -1,4 +1,8 @@
-/** Puts the messages of one Sparkplug node in the order of their numbers, and drops duplicates (docs/spec/machines.md). */
+/**
+ * Sorts the messages of one Sparkplug B edge node by sequence number, and drops duplicates (docs/spec/machines.md).
+ * The numbers run from 0 to 255, and restart with the node's *birth*, the message that declares its metrics.
+ * A message that arrives too early waits two seconds for the missing ones. After that, a gap is reported.
+ */
 
 import type { Message } from '../machine-readings.ts';
 import type { Payload } from './sparkplug-payload.ts';
@@ -18,14 +22,14 @@ export interface NodeMessage {
   readonly arrival: When;
 }
 
-/** At a `gap`, messages are missing. Any of them may be a birth. */
+/** The next message to decode, or a `gap` where messages are missing. Any missing message may have been a birth. */
 export type Step = NodeMessage | 'gap';
 
 export class Sequence {
   #next: number | null = null;
   /** Messages that are ahead of their turn, in the order of their arrival. */
   #waiting: NodeMessage[] = [];
-  /** The first messages of a count that began without a birth. They are read again if they have only overtaken it. */
+  /** The first messages of a sequence that began without a birth. They are decoded again if their birth turns out to be only delayed. */
   #early: NodeMessage[] = [];
   #birth: { readonly ms: number | undefined; readonly arrivalMs: number } | undefined;
   readonly #checksums: number[] = [];
@@ -35,7 +39,10 @@ export class Sequence {
     return sizeOf(this.#waiting) + sizeOf(this.#early);
   }
 
-  /** Call it once for each message. Without a time, equal bytes may be a new message after a missed birth. */
+  /**
+   * Returns whether the same message arrived recently. Call this once for each message.
+   * A message without a time never counts as a duplicate, because equal bytes may be a new message after a missed birth.
+   */
   isDuplicate(message: Message, payload: Payload): boolean {
     if ((payload.ms ?? payload.metrics[0]?.ms) === undefined) return false;
     const checksum = checksumOf(message) * SEQ_COUNT + payload.seq;
@@ -44,11 +51,11 @@ export class Sequence {
     return false;
   }
 
-  /** Returns what can be read now. */
+  /** Accepts a message, and returns the steps that are now ready, in order. */
   take(message: NodeMessage): Step[] {
     if (message.kind === 'BIRTH' && message.deviceId === '') return this.#restart(message);
     const { seq, ms } = message.payload;
-    // The birth has overtaken this message, whose number belongs to the count before.
+    // This message was sent before the latest birth, so its number belongs to the previous sequence.
     if (seq !== this.#next && this.#isBeforeBirth(ms, message.arrivalMs)) return message.kind === 'DATA' ? [message] : [];
     if (this.#fits(message)) {
       this.#waiting.push(message);
@@ -94,7 +101,10 @@ export class Sequence {
     return [...steps, ...later.flatMap((message) => this.take(message))];
   }
 
-  /** A message that is younger than one with a later number fills no gap. It belongs to the count after a missed birth. */
+  /**
+   * Returns whether a message belongs to the current sequence.
+   * If it is newer than a waiting message with a higher number, it belongs to a new sequence whose birth was missed.
+   */
   #fits(message: NodeMessage): boolean {
     const lead = this.#lead(message);
     const conflicts = (other: NodeMessage) =>

@@ -1,7 +1,10 @@
 /**
- * Follows the births, data and deaths of Sparkplug B nodes (docs/spec/machines.md).
- * Invariant: an alias counts only while no message since its birth is missing, because a missed birth may give it to another metric.
- * A value holds only if its node's birth was seen. Otherwise the subscription may not include the node's death either.
+ * Tracks the edge nodes and devices of Sparkplug B, an industrial MQTT protocol, and decodes their messages (docs/spec/machines.md).
+ * A *birth* message declares metrics and their numeric aliases, data messages report changes, and a *death* message says that the sender is
+ * offline.
+ * Two invariants apply. An alias is trusted only while no message since its birth is missing, because a missed birth may assign it to
+ * another metric. A value stays valid until its next change only if its node's birth was seen, because otherwise the subscription may not
+ * include the node's death either.
  */
 
 import type { ChangeSink, Message } from '../machine-readings.ts';
@@ -16,10 +19,10 @@ export const SPARKPLUG_PREFIX = 'spBv1.0/';
 /** A broker that knows Sparkplug retains the latest births under this prefix. */
 export const CERTIFICATES_PREFIX = '$sparkplug/certificates/';
 const TOPIC = /^spBv1\.0\/([^/+#]+)\/(?:N(BIRTH|DATA|DEATH)\/([^/+#]+)|D(BIRTH|DATA|DEATH)\/([^/+#]+)\/([^/]+))$/;
-/** Devices and metrics together. */
+/** The maximum number of devices and metrics, counted together, that are remembered. */
 const REMEMBERED_MAX = 200_000;
 const NODES_MAX = 50_000;
-/** For the messages of all nodes that wait for their turn. */
+/** The memory limit for out-of-order messages that wait for their predecessors, across all nodes. */
 const WAITING_BYTES_MAX = 2 ** 26;
 /** A broker announces a death after one and a half keep-alive intervals, which usually last a minute. */
 const DEATH_DELAY_MS = 90_000;
@@ -43,7 +46,7 @@ export class SparkplugNodes {
   readonly #inflate: Inflate | undefined;
   readonly #levels = new Levels();
   readonly #nodes = new Map<string, Node>();
-  /** The nodes whose sequences keep messages, with the size of these. */
+  /** The nodes that have buffered messages, with the size of those messages in bytes. */
   readonly #waiting = new Map<Node, number>();
   readonly #unborn = new Set<string>();
   /** The devices whose last message was older than their birth. Their next message shows that the birth is valid. */
@@ -77,12 +80,15 @@ export class SparkplugNodes {
     }
   }
 
-  /** Everything that the broker had at `ms` has arrived. Reads the messages that have waited long enough. */
+  /** Call this when all messages that the broker had at `ms` have arrived. Decodes the buffered messages that have waited long enough. */
   aliveAt(ms: number, sink: ChangeSink): void {
     for (const node of this.#waiting.keys()) this.#follow(node, node.sequence.expire(ms), sink);
   }
 
-  /** The connection is lost, so a birth may be missed. The messages that still wait go to `sink`. */
+  /**
+   * Call this when the connection is lost.
+   * Passes the buffered messages to `sink`, and stops trusting all aliases, because a birth may be missed.
+   */
   reset(sink: ChangeSink): void {
     for (const node of this.#nodes.values()) {
       this.#endSequence(node, sink);
@@ -149,7 +155,7 @@ export class SparkplugNodes {
     const device = node.devices.get(deviceId) ?? newDevice(name);
     const isOlder = isBefore(payload.ms, device.bornMs);
     if (device.isCurrent && !isOlder && payload.metrics.some((metric) => device.contradicts(metric))) distrust(node, sink);
-    // One older message has been overtaken. More of them mean that the node's clock was set back.
+    // A single message that is older than the birth was only delayed. Several such messages mean that the node's clock was set back.
     const needsBirth = !device.isCurrent || (isOlder && this.#overtaken.has(device));
     if (needsBirth && this.#unborn.size < NODES_MAX) this.#unborn.add(name);
     if (isOlder) this.#overtaken.add(device);
@@ -162,7 +168,10 @@ export class SparkplugNodes {
     this.#give(node, device, message, { isOfBirth: true, holds: node.devices.has(''), sink });
   }
 
-  /** Retained births arrive in any order, and beside the live ones. Their times show which of them count. */
+  /**
+   * Handles a birth that the broker has retained.
+   * Such births arrive in any order, mixed with live ones, so their times decide which birth is valid.
+   */
   #takeRetainedBirth(node: Node, message: NodeMessage, givesValues: boolean, sink: ChangeSink): void {
     const { deviceId } = message;
     const { ms } = message.payload;

@@ -1,4 +1,8 @@
-/** Finds the time that an object of a JSON message states (docs/spec/messages.md). */
+/**
+ * Finds the field that holds the time of measurement in one object of a machine's JSON message (docs/spec/messages.md).
+ * Common names such as `time` and `ts` are tried first, and then less usual names and shapes.
+ * If fields contradict each other or are ambiguous, the time is reported as unclear, so that the owner can choose the field.
+ */
 
 import type { Key } from '../../fields/keys.ts';
 import type { Fields } from './fields.ts';
@@ -15,7 +19,7 @@ const TIME_OF_DAY = /^\d\d?:\d\d:\d\d/;
 
 export interface MainTime {
   readonly when: When;
-  /** The fields that hold the time, and are no series. */
+  /** The fields that hold the time. They are not stored as readings. */
   readonly keys: readonly string[];
 }
 
@@ -28,7 +32,7 @@ export function mainTimeIn({ object, keys, headers }: Fields, depth: number): Ma
     const value = object[text];
     if (isObject(value)) continue;
     const own = timeOf(value) ?? (time === 'sure' && value === null ? 'no-time' : null);
-    // Further inside, a small number named `time` is a duration.
+    // In a nested object, a small number named `time` is a duration.
     const isValue = time === 'weak' ? !isTime(own) && !isText(value) : own === 'no-time' && depth > 0 && isDuration(text, value);
     if (own === null || isValue) continue;
     timeKeys.push(text);
@@ -43,7 +47,7 @@ export function mainTimeIn({ object, keys, headers }: Fields, depth: number): Ma
   return null;
 }
 
-/** Returns a field that gives the measurement another time than `main`, as an example for the owner. */
+/** Looks for a field whose time of measurement contradicts `main`. Returns the field as a text to show to the owner, or null. */
 export function rivalOf({ object, keys }: Fields, main: Time, mainKeys: readonly string[]): string | null {
   for (const key of keys) {
     if (key.time === null || mainKeys.includes(key.text) || RANKS[key.time] !== 3) continue;
@@ -54,8 +58,8 @@ export function rivalOf({ object, keys }: Fields, main: Time, mainKeys: readonly
 }
 
 /**
- * Finds a time under any other name or shape. Returns a text, the example for the owner, if the time is unclear.
- * `isTimed` says that an object further out has a time. Only the time of a measurement replaces that.
+ * Finds a time under a less usual name or shape. If the time is unclear, returns the field as a text to show to the owner.
+ * `isTimed` says that an enclosing object has a time, which only the time of a measurement may replace.
  */
 export function otherTimeIn(fields: Fields, isTimed: boolean, arrivalMs: number): Time | string | null {
   const lowestRank = !isTimed ? 0 : fields.hasValue ? 1 : 3;
@@ -82,7 +86,7 @@ export function otherTimeIn(fields: Fields, isTimed: boolean, arrivalMs: number)
   return best;
 }
 
-/** Returns null if the value is something else, such as a duration. */
+/** Parses the value of a field whose name suggests a time. Returns null if the value is something else, such as a duration. */
 function timeUnder({ word, time }: Key, value: Json | undefined): When | null {
   if (Array.isArray(value)) return isTime(timeOf(value[0])) ? 'unclear-time' : null;
   const own = timeOf(value);
@@ -95,7 +99,10 @@ function timeUnder({ word, time }: Key, value: Json | undefined): When | null {
   return Number(value) < 1e12 && FINER_THAN_SECONDS.test(word) ? null : own;
 }
 
-/** A large number under an unknown name is usually a counter. It raises the question only if it would be a time of the last day. */
+/**
+ * Returns whether a field with an unknown name may be the time.
+ * A large number is usually a counter, so it qualifies only if it would be a time within the last day.
+ */
 function mayBeTime(key: Key, value: Json | undefined, arrivalMs: number): boolean {
   if (typeof value === 'object' || (typeof value === 'number' && value < 1e9)) return false;
   if (typeof value === 'boolean' || (typeof value === 'string' && !/\d{4}/.test(value))) return false;

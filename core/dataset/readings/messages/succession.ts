@@ -1,12 +1,16 @@
-/** Tells samples or phases that follow each other from probes or phases that are measured side by side (docs/spec/messages.md). */
+/**
+ * In a machine's messages, a field such as `phase` or `probeNr` can have two meanings. It may number consecutive process phases or samples,
+ * whose readings belong in one series. Or it may name sensors that measure in parallel, and need a series each. This module decides between
+ * the two from the order in which the field's values arrive (docs/spec/messages.md).
+ */
 
 import { isTime, type Time, type When } from './times.ts';
 
 const HISTORY_LENGTH = 16;
 
-/** Watches the values of one label in one series. */
+/** Tracks the values of one such field for one series. */
 export class Succession {
-  /** Once the values have named sensors, they always do. */
+  /** Whether the field has turned out to name sensors. This decision is final. */
   namesSensors = false;
   readonly #history: string[] = [];
   #time: Time | null = null;
@@ -16,7 +20,10 @@ export class Succession {
     return new Set(this.#history).size > 1;
   }
 
-  /** Sensors share a time, or return after a single message. */
+  /**
+   * Records the field's value in a message.
+   * The field names sensors if two values share a time, or if a value returns after it lasted only one message.
+   */
   note(value: string, when: When): void {
     if (!isTime(when)) return;
     const history = this.#history;

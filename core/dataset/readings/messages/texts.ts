@@ -1,11 +1,17 @@
-/** Decides whether digits in a text are a number or a code, such as hexadecimal process data (docs/spec/messages.md). */
+/**
+ * Machines often send values as JSON strings. A string of digits such as `1198` may be a decimal number, or a code such as hexadecimal
+ * process data. This module decides which it is, from the text, the field's name and the series' earlier values (docs/spec/messages.md).
+ */
 
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { ReadingSink, ReadingValue, SeriesName } from '../readings.ts';
 import { SEPARATOR } from './sensors.ts';
 import { valueOfText } from './values.ts';
 
-/** The text is a whole message or a field such as `value`, is in another field, or is in a field whose name says hexadecimal. */
+/**
+ * Where a text was found: `value` for a whole message or a field such as `value`, `hex` for a field whose name says hexadecimal, and
+ * `field` for any other field.
+ */
 export type TextKind = 'value' | 'field' | 'hex';
 
 const HEX_DIGITS = /^[\da-f]+$/i;
@@ -16,7 +22,10 @@ const DECIMAL = /^-?(?:0|[1-9]\d*)\.\d+$/;
 const PADDED = /^[+-]?0\d+(?:\.\d+)?$/;
 const PADDED_CODE = /^0\d{3,}$/;
 const CODE_LENGTH_MAX = 10_000;
-/** The origin of a series of codes ends with this, so the journal remembers that `1198` is no number there. */
+/**
+ * Marks a series of codes. It is appended to the series' `origin`, an identifier that is stored with the readings, so `1198` is still read
+ * as a code after a restart.
+ */
 const CODES = `${SEPARATOR}codes`;
 
 interface Meaning {
@@ -26,7 +35,7 @@ interface Meaning {
 }
 
 export class Texts {
-  /** The length of the hexadecimal code that a series of numbers has had. */
+  /** The numeric series in which a hexadecimal code has occurred, with that code's length. Later digits of the same length are unclear. */
   readonly #suspects = new BoundedMap<number>(2);
 
   read(given: SeriesName, text: string, kind: TextKind, sink: ReadingSink): Meaning {

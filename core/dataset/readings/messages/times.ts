@@ -1,4 +1,7 @@
-/** Reads the time in a message, but only in forms that have one meaning (docs/spec/messages.md). */
+/**
+ * Parses a timestamp in a machine's JSON message (docs/spec/messages.md). Only unambiguous forms are accepted, such as ISO 8601 with a
+ * zone, or a Unix time. Other dates give `unclear-time`, and times from a clock that was never set give `no-time`.
+ */
 
 import { isObject, type Json, type JsonObject } from './values.ts';
 
@@ -7,7 +10,10 @@ export interface Time {
   readonly ns: number;
 }
 
-/** The time of a reading, or why it has none. A retained message is expected, so it is not counted as set aside. */
+/**
+ * The time of a reading, or the reason why it has none. `retained` means an old message that the broker has kept.
+ * Such messages are normal, so they are not reported as a problem.
+ */
 export type When = Time | 'no-time' | 'unclear-time' | 'late' | 'retained';
 
 const ISO = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,12}))?)? ?(?:(Z|UTC)|([+-])(\d\d)(?::?([0-5]\d))?)?$/i;
@@ -18,7 +24,7 @@ const WHOLE_PART = /^[_$]?(?:(?:time_?in|epoch|unix|tv)?_?(?:s|secs?|seconds?)(?
 const FRACTION_PART = /^_?(?:offset_?in|tv)?_?(?:(ns|nsecs?|nano[a-z_]*)|(us|usecs?|micro[a-z]*)|ms|msecs?|milli[a-z]*)$/i;
 const TIME_TEXT_MAX = 80;
 
-/** Returns null if the value is neither a number nor a date, such as `09:25`. */
+/** Parses a JSON value as a time. Returns null if the value is neither a number nor a date, such as `09:25`. */
 export function timeOf(value: Json | undefined): When | null {
   if (typeof value === 'number') return timeOfCount(value);
   if (typeof value === 'bigint') return timeOfLongCount(value);
@@ -34,7 +40,10 @@ export function isTime(when: When | null): when is Time {
   return typeof when === 'object' && when !== null;
 }
 
-/** A double holds today's seconds to a quarter of a microsecond, so finer digits would be false. */
+/**
+ * Converts Unix seconds to a time, rounded to microseconds.
+ * A double is only accurate to a quarter of a microsecond for today's times, so finer digits would be false.
+ */
 export function timeOfSeconds(seconds: number, offset = 0): Time {
   const whole = Math.floor(seconds) + Math.floor(offset);
   const micros = Math.round((seconds - Math.floor(seconds)) * 1e6) + Math.round((offset - Math.floor(offset)) * 1e6);
@@ -56,7 +65,10 @@ function timeOfParts(parts: JsonObject): When | null {
   return Number.isInteger(ns) && ns >= 0 && ns < 1e9 ? { ms: whole.ms + Math.floor(ns / 1e6), ns: ns % 1e6 } : 'unclear-time';
 }
 
-/** From 2001 to 2096, the counts of seconds, milliseconds, microseconds and nanoseconds since 1970 do not overlap. */
+/**
+ * Parses a Unix time, and infers its unit from its size.
+ * From 2001 to 2096, the ranges for seconds, milliseconds, microseconds and nanoseconds do not overlap.
+ */
 function timeOfCount(count: number): When {
   if (count >= 1e9 && count < 4e9) return timeOfSeconds(count);
   if (count >= 1e12 && count < 4e12)

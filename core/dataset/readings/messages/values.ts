@@ -1,11 +1,14 @@
-/** The limits of a message, the names of its series, and the meaning of its numbers and texts (docs/spec/messages.md). */
+/**
+ * Shared helpers for decoding the MQTT messages of machines (docs/spec/messages.md).
+ * They limit the size of a message, parse JSON that may be slightly malformed, convert texts to values, and build the names of series.
+ */
 
 import type { ReadingValue, SeriesName, SetAside } from '../readings.ts';
 
 export const MESSAGE_BYTES_MAX = 1 << 20;
 export const VALUES_MAX = 20_000;
 export const DEPTH_MAX = 16;
-/** The journal takes no longer name. */
+/** The maximum length of a series name that can be stored. */
 export const NAME_LENGTH_MAX = 300;
 export const EXAMPLE_LENGTH_MAX = 200;
 
@@ -15,7 +18,7 @@ export interface JsonObject {
   readonly [key: string]: Json | undefined;
 }
 
-/** Ends the decoding of a message. It is no Error, because a stack trace for each bad message would be slow. */
+/** Thrown to stop decoding a message. It does not extend `Error`, because creating a stack trace for each bad message would be slow. */
 export class Refusal {
   readonly reason: SetAside;
 
@@ -24,7 +27,7 @@ export class Refusal {
   }
 }
 
-/** Spelled out, this pattern lets the search skip most of a text. */
+/** Repeating `\d` sixteen times is faster than `\d{16}`, because it lets the search skip most of a text. */
 const SIXTEEN_DIGITS = new RegExp('\\d'.repeat(16));
 const LONG_WHOLE_NUMBER = /(?:^|[\s:,[])-?\d{16}/;
 const WHOLE_NUMBER = /^-?\d{16,200}$/;
@@ -39,7 +42,7 @@ const SHORT_LENGTH_MAX = 50_000;
 const INFINITY = '1e999';
 
 /**
- * Devices print `nan`, `ovf` or `09.5` into their JSON. Such a value costs only itself.
+ * Parses JSON leniently. Devices write invalid values such as `nan`, `ovf` or `09.5`, and the rest of such a message is still read.
  * @throws Refusal
  */
 export function parseJson(text: string): Json {
@@ -49,7 +52,7 @@ export function parseJson(text: string): Json {
   return json;
 }
 
-/** Parsing a megabyte of brackets would be slow. */
+/** Detects extreme nesting before parsing, because parsing a megabyte of brackets would be slow. */
 function isFarTooDeep(text: string): boolean {
   let depth = 0;
   let isQuoted = false;
@@ -104,12 +107,15 @@ export function valueOfText(text: string): ReadingValue | null {
   return state === null ? text : Number(state[1] !== undefined);
 }
 
-/** The origin tells `{"a.b": 1}` from `{"a": {"b": 1}}`, because no stored name has a line break. */
+/**
+ * Returns the series for the field `part` inside `parent`. The name joins the parts with dots, and the origin with line feeds, which no
+ * stored name contains. So the origin distinguishes `{"a.b": 1}` from `{"a": {"b": 1}}`.
+ */
 export function seriesBelow(parent: SeriesName, part: string, unit: string | null = null): SeriesName {
   return { name: `${parent.name}.${part}`, unit, origin: `${parent.origin}\n${part}` };
 }
 
-/** Shows a field to the owner. */
+/** Formats a field and its value as a short example for a warning to the owner. */
 export function exampleOf(field: string, value: Json | undefined): string {
   const flat = (part: Json | undefined) => (typeof part === 'object' && part !== null ? '…' : String(part));
   const text = typeof value === 'object' && value !== null ? Object.values(value).slice(0, 5).map(flat).join(', ') : flat(value);
@@ -123,7 +129,7 @@ export function checksumOf(text: string): number {
   return sum >>> 0;
 }
 
-/** Cuts a long text, and keeps it apart from others with the same beginning. */
+/** Shortens a long text, and appends a checksum so that texts with the same beginning stay distinct. */
 export function shortened(text: string, length: number): string {
   return text.length <= length ? text : structuredClone(`${text.slice(0, length - 9).toWellFormed()}~${checksumOf(text).toString(16)}`);
 }

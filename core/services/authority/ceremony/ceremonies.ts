@@ -1,6 +1,10 @@
 /**
- * An authority's part in ceremonies: as host, as contributor and as signer (docs/spec/proving.md, "A ceremony among nodes").
- * While a ceremony is planned or waits for nodes, one task exchanges reports with all nodes, and wakes the other tasks.
+ * In a ceremony, several parties make new keys for the network's zero-knowledge proofs, so that none of them alone can forge proofs.
+ * It is either led by an operator, or runs automatically under a plan that all companies have approved.
+ * This class coordinates the three roles of one company's authority service: hosting the ceremony, contributing to it, and signing its
+ * result (docs/spec/proving.md, "A ceremony among nodes").
+ * While a ceremony is planned or waits for the companies' nodes, one task exchanges status reports with all nodes, and wakes the other
+ * tasks.
  */
 import { AppError } from '../../../base/app-error.ts';
 import { listed, say } from '../../../base/sentence.ts';
@@ -120,8 +124,8 @@ export class Ceremonies {
   }
 
   /**
-   * Closes a phase for the operator, once each node has contributed that can. Nodes of an older release sign without contributing.
-   * The nodes come last, so that they take no turn from the members.
+   * Closes a phase at the operator's request, once every node that can contribute has done so.
+   * Nodes of an older release sign without contributing. The nodes are invited only now, so that they do not block the members' turns.
    */
   close(phase: 1 | 2): Progress {
     this.#requireNoPlan();
@@ -146,7 +150,7 @@ export class Ceremonies {
     this.#task.wake();
   }
 
-  /** Discards the hosted ceremony. Its plan ends too, because it would begin the ceremony again. */
+  /** Discards the hosted ceremony. Its plan is ended too, because the plan would otherwise start the ceremony again. */
   async cancel(): Promise<void> {
     const { store } = this.#parts;
     const running = runningCeremony(this.#context, store);
@@ -185,7 +189,10 @@ export class Ceremonies {
     return REPORT_MS;
   }
 
-  /** Deletes the file of a plan that has ended. A running step may still begin a ceremony. */
+  /**
+   * Deletes unused files once no ceremony is planned.
+   * While a step or a turn is still running, it returns a delay for a retry instead, because that work may still begin a ceremony.
+   */
   async #rest(): Promise<number | null> {
     const { isWorking, busyUntilMs } = this.host.info();
     if (isWorking || busyUntilMs !== null) return REPORT_MS;

@@ -1,6 +1,9 @@
 /**
- * Adds this node's secret to a ceremony whose host invites it. A contribution cannot weaken keys, so it needs no approval.
- * Invariant: a contribution's code is on disk before the host gets the contribution.
+ * In a ceremony, each company's node adds a random secret to the network's new proving keys. This class makes this node's contribution when
+ * the ceremony's host invites it. A contribution cannot weaken the keys, so it needs no approval from the operator. A "plan" is the id of
+ * the proposal under which the ceremony runs, or null if there is none.
+ * Invariant: the contribution's code, a short hash by which this node later recognises it, is on disk before the host gets the
+ * contribution.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -22,9 +25,12 @@ import { Workspace } from '../../ceremony/workspace.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { AuthorityContext } from '../context.ts';
 
-/** The limit applies to each host and phase, so one host cannot push out the codes of another's ceremony. */
+/**
+ * How many codes we keep for each host and phase.
+ * With a separate limit for each host, one host cannot evict the codes of another's ceremony.
+ */
 const CODES_EACH = 4;
-/** A host that never completes a request must not occupy this node for good. */
+/** The timeout for one contribution, so that a host that never completes a request cannot block this node forever. */
 const ATTEMPT_MS = 4 * TURN_MS;
 const RETRY_MS_MAX = 60_000;
 
@@ -86,12 +92,12 @@ export class NodeContributor {
     try {
       await this.#contribute(host, this.#plan, AbortSignal.any([stopped, planChanged, AbortSignal.timeout(ATTEMPT_MS)]));
     } catch (error) {
-      // After another contributor's turn, the host invites this node again.
+      // A busy host is not an error, because it invites this node again after the other contributor's turn.
       if (!planChanged.aborted && !isAppError(error, 'CEREMONY_BUSY')) throw error;
     } finally {
       this.progress = null;
     }
-    // If the host invites no more, the next run deletes the files.
+    // Run once more later. If no new invitation has arrived by then, that run deletes the working files.
     return RETRY_MS_MAX;
   }
 

@@ -1,6 +1,7 @@
 /**
- * Leads an approved ceremony at its proposer: begins it, closes each phase when all nodes have contributed, and publishes the market.
- * Each run reads the next step from the host's stored state, so a restart loses only the running computation.
+ * In a ceremony, the companies' nodes together make new proving keys, once all companies have approved a proposal (a plan). This class runs
+ * the ceremony at the company that proposed it. It begins the ceremony, closes each phase when all nodes have contributed, and publishes a
+ * market contract with the new keys. Each run derives the next step from the stored state, so a restart loses only the running computation.
  */
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
 import { sleep, unlessAborted } from '../../../adapters/system/polling.ts';
@@ -64,7 +65,7 @@ export class CeremonyDriver {
       return this.#complete(stored, () => host.begin(beginning), signal);
     }
     if (hosted.isClosed) return this.#publish(stored, hosted, signal);
-    // A member may contribute too, and may finish a turn that has begun.
+    // Members may contribute too, so also wait until a turn that has begun is over.
     if (busyUntilMs !== null || awaitedNodes(hosted, reports.nodes(stored.id)).length > 0) return;
     await this.#complete(stored, () => host.close(hosted.phase), signal);
   }

@@ -1,5 +1,7 @@
 /**
- * Hosts a ceremony at an authority: stores the files, lets one member or node contribute at a time, and checks each contribution.
+ * In a ceremony, members and nodes take turns to add randomness to the network's new proving keys.
+ * Phase 1 produces the general Powers of Tau file (`powers`), and phase 2 the key for each circuit.
+ * This class is the host: it stores the files, lets one party contribute at a time, and checks each contribution.
  * Invariant: the stored state refers only to files that have been checked and are on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
@@ -49,7 +51,10 @@ const stateSchema = hostedSchema.extend({
   outcome: outcomeSchema,
   /** The hashes of the contributions that the host accepted in the current phase, keyed by member. */
   accepted: z.record(z.string(), z.string()),
-  /** The plan of a ceremony among nodes, and the contracts that this authority has deployed for its keys. */
+  /**
+   * `plan` is the id of the approved proposal, if the nodes hold the ceremony automatically.
+   * `deployed` has the contracts that this authority has deployed for the new keys.
+   */
   plan: hexOfLength(32).optional(),
   deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20) }).optional(),
 });
@@ -120,7 +125,10 @@ export class CeremonyHost {
     return this.#save({ ...this.#requireState(), deployed });
   }
 
-  /** `checkPowers` may refuse the contributors of a phase 1 file. A plan's file was uploaded with its proposal. */
+  /**
+   * Begins a ceremony in the background, and returns the progress, or null when that is done. If a finished phase 1 file is given,
+   * `checkPowers` may throw to refuse its contributors. With `plan`, that file was already uploaded with the proposal.
+   */
   begin(beginning: Beginning & { readonly plan?: Hex }, checkPowers?: (powers: Pick<Hosted, 'contributors'>) => void): Progress {
     const id = digestOf(beginning);
     if (this.#state?.beginning === id) return this.step.progressOf(id);

@@ -1,4 +1,7 @@
-/** Finds the plans that hold a ceremony. */
+/**
+ * A plan is a proposed change to the network, which the companies that run it must approve.
+ * These functions find the plans that propose a ceremony, in which the companies together make new proving keys.
+ */
 import { keysId } from '../../../sharing/ceremony.ts';
 import { newestKeysId } from '../../../sharing/nodes/plan-steps.ts';
 import type { AuthorityContext } from '../context.ts';
@@ -8,7 +11,10 @@ export function openCeremonies(store: PlanStore): StoredPlan[] {
   return store.unfinished().filter(({ effects }) => effects.plan.ceremony !== undefined);
 }
 
-/** Returns the plan that all companies have approved, until the network has new keys. Among several, all nodes choose the same. */
+/**
+ * Returns the ceremony's plan that all companies have approved, unless the network's keys have changed since it was proposed.
+ * If there are several, the lowest id wins, so all nodes choose the same one.
+ */
 export function runningCeremony({ followed }: AuthorityContext, store: PlanStore): StoredPlan | undefined {
   return openCeremonies(store)
     .filter((stored) => isAgreed(stored) && newestKeysId(stored.effects.start) === keysId(followed.network))

@@ -1,6 +1,8 @@
 /**
- * Decides what an approved ceremony lets this authority sign without asking again: one market that differs only in its keys.
- * The policy also guards every other signature of a network file.
+ * A ceremony makes new proving keys, which take effect when the authorities (one service for each company) sign a new network file.
+ * If the operator has approved the ceremony, this policy lets its authority sign without asking again, but only a file that adds one market
+ * contract with the new keys and changes nothing else.
+ * The policy also checks the proving keys before every other signature of a network file.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { argumentsOf, isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
@@ -21,7 +23,7 @@ import { runningCeremony } from './plans.ts';
 
 const notNext = { kind: 'refuse', reason: say`it is not the next step of the approved change` } as const;
 
-/** Add this policy before that of the other plans. */
+/** Creates the policy. It must be registered before the policy for the other kinds of approved changes (plans). */
 export function ceremonyPolicy(context: AuthorityContext, { store, reports }: CeremonyParts, checkKeys: KeysCheck): CallPolicy {
   const { followed, provider, clock } = context;
   return {
@@ -31,7 +33,7 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
       if (stored === undefined || stored.id !== named?.id) return null;
       const { plan, start } = stored.effects;
       const { step, file } = await readStep(context, stored.effects);
-      // A signature expires soon, so that it does not outlast a ceremony that is given up.
+      // Accept only a call that expires soon, so that our signature cannot be used long after the ceremony was given up.
       if (step.kind !== 'ceremony' || call.until > Math.max(blockSeconds, clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS) return notNext;
       if (!isSameEffect(call, nameEffect(start.authorities.contract, networkFileHash(file), networkFileHash(named.file)))) return notNext;
       const next = readNetworkFile(named.file).network;
@@ -55,7 +57,10 @@ function addsOnlyKeys(file: string, text: string, { address, verifier, circuits,
   return changesOnly(file, text, { contracts: { ...contracts, markets: [...contracts.markets, market] } });
 }
 
-/** Refuses a network file with keys that this authority does not accept. Some calls are signed without a ruling, but none without this. */
+/**
+ * Throws if the call approves a network file with proving keys that this authority has not verified.
+ * This check runs before every signature, including those that skip the policy's `rule`.
+ */
 export async function requireCheckedKeys(
   { followed: { network: known } }: { readonly followed: Pick<AuthorityContext['followed'], 'network'> },
   checkKeys: KeysCheck,

@@ -1,4 +1,8 @@
-/** Runs the full check (checks.ts) on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
+/**
+ * Another company can propose a network file with new proving keys from a ceremony, in which several parties made the keys together.
+ * Before this authority's operator is asked to approve such a file, this module runs the full cryptographic check of the keys (checks.ts).
+ * It also writes the text that shows the operator who has contributed.
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -12,7 +16,10 @@ import type { CeremonyHost } from './host.ts';
 
 const invalidCodes: readonly ErrorCode[] = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
-/** An honest host can cause this, so the operator must be able to find the proposal. */
+/**
+ * The refusal for keys to which this node has not contributed.
+ * An honest host can cause this, so the refusal has a description (`words`) by which the operator can find the proposal.
+ */
 const lacksOwnCode = {
   kind: 'refuse',
   reason: say`its proving keys lack a contribution of this node, which needs a new ceremony whose host runs 0.3.0 or later`,
@@ -21,7 +28,8 @@ const lacksOwnCode = {
 
 /**
  * Returns a function that checks the proposed proving keys in the background. Until the check ends, that function's ruling is `wait`.
- * If a download fails, a later call restarts the check. In a network with nodes, the keys must hold `ownCodes`.
+ * If a download fails, a later call restarts the check.
+ * If the companies run nodes, the keys must include this node's contributions, which `ownCodes` identifies.
  */
 export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[]): KeysCheck {
   let refused: string | undefined;

@@ -1,4 +1,7 @@
-/** Turns the operator's request for a ceremony into a plan, and approves it. */
+/**
+ * Handles an operator's request to hold a ceremony, in which all companies' nodes together make new proving keys. It checks that every node
+ * is ready, and stores a plan, which is the proposal that all companies must approve. The request counts as this company's own approval.
+ */
 import { poll } from '../../../adapters/system/polling.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { toHex } from '../../../base/bytes.ts';
@@ -15,10 +18,14 @@ import type { CeremonyParts } from './driver.ts';
 import { openCeremonies, runningCeremony } from './plans.ts';
 import type { NodeReports } from './reports.ts';
 
-/** A host needs a moment to discard a ceremony that was just given up. */
+/** How long we poll until no node hosts a ceremony. A host needs a moment to discard one that was just given up. */
 const discarding = { everyMs: 1000, forMs: 6000 };
 
-/** A repeated request returns the same plan. @throws AppError `CEREMONY_*`, `PLAN_*`, `CHAIN_*` */
+/**
+ * Proposes a ceremony, or approves the one that is already proposed, so a repeated request returns the same plan.
+ * If the public file `powers` is not uploaded yet, returns a token for the upload instead.
+ * @throws AppError `CEREMONY_*`, `PLAN_*`, `CHAIN_*`
+ */
 export async function proposeCeremony(
   context: AuthorityContext,
   parts: CeremonyParts,
@@ -60,7 +67,7 @@ function hasHeldCeremony({ followed }: AuthorityContext, store: PlanStore): bool
   return held !== undefined && companies.every(({ account }) => withAccount(held.effects.authorities, account) !== undefined);
 }
 
-/** Refuses a ceremony that could not begin. */
+/** Throws if the ceremony could not begin, because a node is too old, is unreachable, or already hosts a ceremony. */
 async function requireReady(reports: NodeReports): Promise<void> {
   let host: string | undefined;
   await poll(async () => {

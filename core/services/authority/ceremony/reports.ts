@@ -1,6 +1,9 @@
 /**
- * Asks the other nodes for their part in a ceremony, and keeps their last reports.
- * Invariant: a node's codes come from that node, over its pinned connection. They never come from the host.
+ * During a ceremony, in which the companies' nodes together make new proving keys, this class polls every node for a status report, and
+ * keeps the last reports. A report lists the codes (short hashes) of that node's contributions.
+ * `plan` is the id of the ceremony's proposal, or null if it has none.
+ * Invariant: a node's codes come directly from that node, over a connection with a pinned certificate.
+ * They never come from the ceremony's host, which could forge them.
  */
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';

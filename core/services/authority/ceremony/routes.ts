@@ -1,4 +1,8 @@
-/** The HTTP routes of a ceremony (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
+/**
+ * The HTTP routes with which an authority hosts a ceremony, in which several parties together make the network's proving keys.
+ * Members and other companies' nodes take a turn, download the files, and upload their contribution.
+ * The operator begins, closes or cancels the ceremony (docs/spec/formats-authorities.md, "The ceremony over HTTP").
+ */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { blobNameOf, sendBlob } from '../../../adapters/http/server/blob-response.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';

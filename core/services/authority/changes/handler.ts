@@ -1,7 +1,9 @@
 /**
- * Answers the requests that a proposer sends during a change, and asks this authority's operator to approve the change.
- * A change replaces the list of authorities. The proposer is the authority that proposes the new list.
- * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list, or a plan with it.
+ * Each company that runs the network has an authority, which holds a share of the network's secret.
+ * A change replaces the list of authorities and gives them new shares, in five rounds that the proposing authority leads.
+ * This class answers the proposer's request in each round, and asks our own operator to approve the change.
+ * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list, or a larger change
+ * of the nodes (a plan) that includes it.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
@@ -50,7 +52,8 @@ export class ChangeHandler {
     const { proposal } = request.attempt;
     const terms = termsOf(proposal);
     requireDistinct(terms.next);
-    // A deal passes this authority's share on, and an old block can hide that the share was replaced.
+    // In the round `deal`, this authority passes its share on.
+    // Require a recent block first, because an old one could hide that the share has been replaced.
     if (rounds[request.pieces.length] === 'deal') await this.#seat.freshness?.recentBlock();
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
@@ -85,7 +88,7 @@ export class ChangeHandler {
     let hasOpen = false;
     for (const { id, call, support } of (await this.#approvals.list()).filter(isOpen)) {
       const number = /^change (\d+) /.exec(support ?? '')?.[1];
-      // The proposer of a call chooses its `support`.
+      // Skip proposals of contract calls. Their proposer chooses `support` freely, and could make it look like a change.
       if (number === undefined || call !== undefined) continue;
       if (state === undefined || Number(number) > state.changes) hasOpen = true;
       else await (support === outcomeOf(state) ? this.#approvals.finish(id) : this.#approvals.drop(id));

@@ -1,6 +1,8 @@
 /**
- * Makes this authority's pieces. A change to the list of authorities takes five rounds, and a piece is an authority's signed answer in one
- * round. See docs/spec/authorities.md, "Changing the list".
+ * Each authority (one company's key service) holds a share of the network's secret. Changing the list of authorities takes five rounds:
+ * they consent, publish temporary encryption keys (sealing keys), deal out new shares, show that they have received them, and sign the
+ * result. This file computes this authority's signed answer for each round, which is called a piece. See docs/spec/authorities.md,
+ * "Changing the list".
  */
 import { fromHex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';

@@ -1,7 +1,8 @@
 /**
- * If this authority's operator proposes a change to the list of authorities, this module carries out the change.
- * The authority stores the proposal and retries it until the proposal takes effect, becomes impossible or expires.
- * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
+ * Each company that runs the network has an authority, which holds a share of the network's secret.
+ * If our operator proposes a new list of authorities, this class leads all of them through the rounds that create the new shares.
+ * It stores the proposal, and retries until the proposal takes effect, becomes impossible or expires.
+ * A change therefore completes once the last approval arrives, even after a crash or while the operator is away.
  */
 import { z } from 'zod';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
@@ -70,7 +71,10 @@ export class ChangeProposer {
     });
   }
 
-  /** Makes one attempt at the last step of a plan. Returns undefined during the pause after a failed attempt. */
+  /**
+   * Makes one attempt at a change that is the last step of an approved change of the nodes (a plan).
+   * Returns undefined during the pause after a failed attempt.
+   */
   attempt(proposal: Proposal): Promise<ChangeProgress | undefined> {
     return this.#mutex(async () => (this.#parts.clock.nowMs() < this.#pausedUntilMs ? undefined : this.#advance(proposal, false)));
   }
@@ -164,7 +168,7 @@ export class ChangeProposer {
   async #ask(card: AuthorityCard, { network }: ChangeTerms, value: ChangeRequest): Promise<ChangeResponse> {
     const { keys, seat, handler, stopped: signal } = this.#parts;
     if (card.account === keys.account.address) return handler.handle(value);
-    // A joining authority checks all contracts before it consents.
+    // Allow a joining authority more time, because it checks all contracts before it consents.
     const isJoining = seat.present()?.every(({ account }) => account !== card.account) ?? false;
     const isSlow = isJoining || value.pieces.length > 0;
     const request = { method: 'POST', path: '/v3/changes', value, signer: keySigner(keys.requestKey), signal, isSlow };

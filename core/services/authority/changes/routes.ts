@@ -1,6 +1,7 @@
 /**
  * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/spec/authorities.md).
- * Also watches the chain for changes that have become final.
+ * An authority is one company's key service, and holds a share of the network's master secret.
+ * A founding or change gives the authorities new shares, so this module also watches the chain for changes that have become final.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

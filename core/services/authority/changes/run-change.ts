@@ -1,6 +1,6 @@
 /**
- * Sends a proposal to the operator's own authority, which then asks the other authorities to approve the proposal.
- * The proposal either founds a network or changes a network's list of authorities.
+ * Sends a proposal to the operator's own authority (the company's key service), which then asks the other companies' authorities to approve
+ * it. The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
 import { providerOf } from '../../../adapters/chain/connect.ts';

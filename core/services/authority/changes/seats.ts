@@ -1,7 +1,7 @@
 /**
- * A seat is the role that an authority has when the list of authorities changes. The two roles are member and newcomer.
- * A member is an authority that already belongs to a network. A member checks each proposal against that network.
- * A newcomer is an authority that has no network yet. A newcomer relies on its operator's approval.
+ * Defines the two roles, called seats, in which an authority (one company's key service) takes part when a network is founded or its list
+ * of authorities changes. A member already belongs to a network, and checks each proposal against that network. A newcomer has no network
+ * yet, so it relies on its operator's approval. In both roles, a change can give the authority a new share of the network's master secret.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -43,7 +43,7 @@ export const invitationSchema = z.strictObject({ proposal: proposalSchema, param
 type Invitation = z.infer<typeof invitationSchema>;
 
 export interface Seat {
-  /** Undefined for a newcomer, which deals no stored share. */
+  /** Checks that the authority sees a recent block before it uses its stored share. Undefined for a newcomer, which has no such share. */
   readonly freshness?: Freshness | undefined;
   /** Returns the current authorities, or null for a newcomer. */
   present(): readonly AuthorityCard[] | null;
@@ -70,7 +70,8 @@ export function memberSeat({ home, followed, freshness, authorities, keeper }: A
     const now = await authorities.state();
     const twins = await keeper.currentTwins(now); // As a side effect, this call deletes the shares that a change has replaced.
     if (isBehind(now)) await followed.refresh();
-    // The note causes a scheduled backup, which must hold the new network file too.
+    // Recording the new share triggers a scheduled backup.
+    // That backup must include the new network file, so wait until the file has arrived.
     if (twins !== null && !isBehind(now)) await noteShare(home, now.changes);
     return now;
   };
@@ -108,7 +109,8 @@ export interface Newcomer {
 export function newcomerSeat(base: AuthorityBase, { card, onJoined, checkFounding }: Newcomer): Seat {
   let checked: unknown;
   const mutex = createQueue();
-  // The check can outlast a request. A repeated request waits for its result, also if another company has signed the same file.
+  // Checking the contracts' bytecode can take longer than one HTTP request, so a passed check is remembered for the repeated request.
+  // The result also applies if another company has signed the same network file.
   const checkOnce = async (proposal: Proposal) => {
     const subject = proposal.kind === 'change' ? readNetworkFile(proposal.file).network : proposal;
     if (!isDeepStrictEqual(checked, subject)) await requireKnownCode(proposal, base);
@@ -156,7 +158,8 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
 
 function invitedState(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<AuthoritiesState> {
   const { contract } = termsOf(proposal);
-  // The terms lack the file's checkpoint, which makes proofs compulsory. The home keeps no anchor of a network that it has not joined.
+  // Use the whole network file, because `termsOf` omits its checkpoint, and only a checkpoint forces the chain node to prove its responses.
+  // The verified block is not saved in the home, because the authority has not joined this network yet.
   const { network } = proposal.kind === 'change' ? readNetworkFile(proposal.file) : proposal;
   const provider = providerOf(network, { rpcUrl, access });
   const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);

@@ -1,4 +1,8 @@
-/** Stores the founding that this authority's operator has proposed, and repeats its steps until they succeed, also after a restart. */
+/**
+ * Drives the founding of a network by several companies. It runs in the authority service of the first founder, whose operator proposes the
+ * plan (the network's settings and its founders). The driver stores the plan, invites the other founders to approve it, and retries the
+ * steps in steps.ts until they succeed, even across a restart.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
@@ -22,7 +26,10 @@ import { type PlannedNetwork, plannedNetwork } from './planned-network.ts';
 import { buildNetwork, type FoundingRun, inviteFounders } from './steps.ts';
 
 const INVITE_MS = 1000;
-/** A failed attempt can leave a pending share at each founder, and their number is limited. */
+/**
+ * The longest delay between two attempts. The delay grows because each failed attempt can leave a pending key share at every founder, and a
+ * founder stores only a limited number of those.
+ */
 const RETRY_MS_MAX = 90_000;
 
 const planDocument = singleDocument('authority-founding-plan', z.strictObject({ version: z.literal(1), plan: foundingPlanSchema }));
@@ -49,7 +56,7 @@ export class FoundingDriver implements BackgroundTask {
       await this.#base.requireOperator(request);
       const { settings } = readJsonBody(bodyBytes(request), foundingOrderSchema);
       const run = await this.#mutex(() => this.#propose(settings));
-      // The other operators can approve as soon as this one knows the id.
+      // Invite the founders before responding, so that their operators can approve as soon as our operator has the proposal's id.
       if (run.progress.stage === 'approvals') await inviteFounders(run);
       return { version: 3, progress: run.progress };
     });
@@ -67,7 +74,7 @@ export class FoundingDriver implements BackgroundTask {
     await this.#current?.task.stop();
   }
 
-  /** Returns the run, unless its proposal has expired or was dropped. */
+  /** Returns the founding in progress, unless its proposal has expired or was dropped. */
   async #openRun(): Promise<FoundingRun | undefined> {
     const run = this.#current?.run;
     return run !== undefined && (await this.#isApproved(run)) ? run : undefined;
@@ -77,7 +84,10 @@ export class FoundingDriver implements BackgroundTask {
     return (await this.#parts.approvals.find(planned.id))?.state === 'approved';
   }
 
-  /** The same settings keep their plan, and so their approvals. Other settings replace it. */
+  /**
+   * Starts a founding with these settings, and replaces any earlier plan.
+   * If the settings are unchanged, the existing plan is kept, so its approvals stay valid.
+   */
   async #propose(settings: FoundingPlan['settings']): Promise<FoundingRun> {
     const { documents, keys, clock, random } = this.#base;
     const { founder, approvals } = this.#parts;
@@ -120,7 +130,7 @@ export class FoundingDriver implements BackgroundTask {
     return run;
   }
 
-  /** Returns null if no further attempt must follow. */
+  /** Makes one attempt at the founding. Returns the delay until the next attempt, or null if no further attempt is needed. */
   async #attempt(run: FoundingRun): Promise<number | null> {
     try {
       if (!(await this.#isApproved(run))) return null;

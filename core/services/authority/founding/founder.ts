@@ -1,7 +1,8 @@
 /**
- * The part that every node's authority plays in a founding (docs/spec/nodes.md).
- * Invariants: the node's validators start only after all founders have approved the same plan.
- * The authority helps to make the secret only after the founders control those validators together.
+ * Implements what each company's authority service does when several companies found a network (docs/spec/nodes.md). The first founder
+ * sends a plan with the network's settings. This module checks the plan, asks the local operator to approve it, and starts the new chain.
+ * Invariants: the company's validators start only after all founders have approved the same plan.
+ * The authority helps to generate the network's master secret only after the founders control those validators together.
  */
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
@@ -34,7 +35,10 @@ import type { AuthorityBase } from '../context.ts';
 import { forgetFirstFile } from '../first-file.ts';
 import { type PlannedNetwork, plannedNetwork } from './planned-network.ts';
 
-/** A chain's time never goes back, so a genesis block from the future would shift every deadline. */
+/**
+ * How far the plan's timestamp may be ahead of our clock.
+ * A chain's time never goes back, so a genesis block from the future would shift every deadline.
+ */
 const CLOCK_SKEW_SECONDS = 60;
 
 const startedSchema = z.strictObject({
@@ -56,7 +60,8 @@ export class Founder {
 
   addRoutes(app: FastifyInstance): void {
     app.post('/v3/founders', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {
-      // A newcomer knows no other keys. The operators authenticate the plan by comparing its code.
+      // Accept any signer, because this authority does not know the other founders' keys yet.
+      // The operators authenticate the plan instead, by comparing its short code.
       const sender = await this.#base.authentication.signer(request, (keyId) => keyId);
       const { plan, consents } = readJsonBody(bodyBytes(request), founderRequestSchema);
       const planned = plannedNetwork(plan);
@@ -65,7 +70,10 @@ export class Founder {
     });
   }
 
-  /** Asks the operator, and signs an approval. Starts the chain if `consents` holds those of all founders. */
+  /**
+   * Asks the operator to approve the plan, and returns a signed consent once the operator has done so.
+   * Also starts the chain if `consents` contains the consent of every founder.
+   */
   consent(planned: PlannedNetwork, consents: readonly Piece[]): Promise<ChangeResponse> {
     const { id, words, proposer, proposal } = planned;
     const { keys, clock } = this.#base;
@@ -84,7 +92,10 @@ export class Founder {
     });
   }
 
-  /** Refuses a founding by nodes, unless this node runs its chain and the first founder has given up control of that chain. */
+  /**
+   * Throws unless this node runs the proposed chain, and the first founder has given up sole control of that chain.
+   * Skips the check if the proposed network lists no nodes.
+   */
   readonly checkFounding = async (proposal: FoundingProposal): Promise<void> => {
     const { network, contract } = proposal;
     if (network.nodes === undefined) return;
@@ -92,7 +103,8 @@ export class Founder {
       throw planInvalid(say`Not all founders have approved this plan.`);
     const provider = providerOf(network);
     const epoch = await askValidators(provider, network).finally(() => provider.destroy());
-    // A hand-over cannot change the list, so epoch 1 then has the validators of the genesis document.
+    // Handing over control cannot change the list of validators.
+    // So if epoch 1 is the hand-over, the validators are still those of the genesis document.
     if (epoch.number !== 1 || epoch.authorities !== contract)
       throw planInvalid(say`The first founder has not handed over the validators that the plan lists.`);
   };
@@ -107,7 +119,8 @@ export class Founder {
       throw planInvalid(say`The plan lacks the current address of this node.`);
     if (plan.timestampSeconds > this.#base.clock.nowMs() / 1000 + CLOCK_SKEW_SECONDS)
       throw planInvalid(say`The clock of the first founder is ahead of this node's clock.`);
-    // Signatures for an abandoned chain would be valid again, and the validators have forgotten their votes on it.
+    // Refuse to reuse the id of an abandoned chain.
+    // Its signatures would become valid again, and the validators have forgotten how they voted on it.
     const started = await this.#started();
     if (started.at(-1)?.id !== id && started.some(({ chainId }) => chainId === plan.chainId))
       throw planInvalid(say`This node has used the plan's chain id before. Found the network under another name.`);

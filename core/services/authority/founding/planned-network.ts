@@ -1,4 +1,8 @@
-/** Derives a network from a founding plan. Each founder does this itself, so the first founder chooses nothing but the plan. */
+/**
+ * When several companies found a network, the first founder sends the others a plan with the network's settings.
+ * This module derives everything else from that plan: the genesis block, the storage nodes, and the proposal that the operators approve.
+ * Each founder computes this itself, so the first founder chooses nothing but the plan.
+ */
 import { getCreateAddress } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
@@ -16,7 +20,7 @@ import { newGenesis, TREASURY_WEI } from '../../founding/new-chain.ts';
 
 export interface PlannedNetwork extends Pick<DeploymentSite, 'network' | 'market'> {
   readonly plan: FoundingPlan;
-  /** What the operators approve. It covers the genesis document, the market and the proposal. */
+  /** The hash that the operators approve. It covers the genesis document, the market and the proposal. */
   readonly id: Hex;
   readonly words: Sentence;
   readonly proposer: AuthorityCard;
@@ -24,7 +28,7 @@ export interface PlannedNetwork extends Pick<DeploymentSite, 'network' | 'market
   readonly genesis: GenesisDocument;
 }
 
-/** @throws AppError `NETWORK_PLAN_INVALID`, `GENESIS_INVALID` */
+/** Derives the network that `plan` describes. @throws AppError `NETWORK_PLAN_INVALID`, `GENESIS_INVALID` */
 export function plannedNetwork(plan: FoundingPlan): PlannedNetwork {
   const { name, cards, circuits } = plan.settings;
   requireFittingFounders(cards);

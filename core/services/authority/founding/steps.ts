@@ -1,4 +1,8 @@
-/** The first founder's steps. Each reads the chain first, so the whole series is safe to repeat. */
+/**
+ * The steps that the proposing company, the first founder, takes when several companies found a network.
+ * It collects the founders' signed consents, hands control of the validators to all founders, generates the master secret with them,
+ * deploys the contracts, and records the network file. Each step reads the chain first, so the whole series is safe to repeat.
+ */
 import { z } from 'zod';
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
@@ -24,7 +28,7 @@ import type { AuthorityBase } from '../context.ts';
 import type { Founder } from './founder.ts';
 import type { PlannedNetwork } from './planned-network.ts';
 
-/** The validators need a moment to start. */
+/** How to retry the first read of the chain, because the validators need a moment to start. */
 const chainStart = { everyMs: 500, forMs: 60_000 };
 
 const deployedSchema = z.strictObject({ version: z.literal(1), id: hexOfLength(32), file: z.string() });
@@ -37,7 +41,7 @@ export interface FoundingRun {
   readonly changes: Pick<NewcomerChanges, 'propose'>;
   readonly planned: PlannedNetwork;
   readonly signal: AbortSignal;
-  /** The steps keep this up to date. */
+  /** The progress that the operator sees. The steps update it in place. */
   readonly progress: FoundingProgress;
   /** The consents so far, by company. */
   readonly consents: Map<string, Piece>;
@@ -55,7 +59,10 @@ export async function inviteFounders(run: FoundingRun): Promise<boolean> {
   return problems.length === 0 && known.length === founders.length && progress.missing.length === 0;
 }
 
-/** Returns what keeps this founder from answering or approving, or null. */
+/**
+ * Asks one founder for its consent, and stores the consent in `run`.
+ * Returns a message if the founder is unreachable, refuses, or sends an invalid consent, and otherwise null.
+ */
 async function invite(run: FoundingRun, card: AuthorityCard, consents: readonly Piece[]): Promise<Sentence | null> {
   try {
     const response = await askFounder(run, card, consents);
@@ -83,7 +90,7 @@ export async function buildNetwork(run: FoundingRun): Promise<void> {
   const { base, planned, signal } = run;
   const { proposal, network, market } = planned;
   signal.throwIfAborted();
-  // Another company's node could spoil the first transaction with a false gas estimate.
+  // Use only our own chain node, because another company's node could make the first transaction fail with a false gas estimate.
   const provider = providerOf(proposal.network, { rpcUrl: network.chain.rpcUrls[0] });
   const disconnect = () => provider.destroy();
   signal.addEventListener('abort', disconnect);
@@ -117,6 +124,10 @@ async function shareChain(run: FoundingRun, site: DeploymentSite): Promise<void>
   await passValidators(site.provider, site.keys.treasuryKey, network, contract);
 }
 
+/**
+ * Generates the master secret with the other founders, deploys the contracts, and returns the first network file.
+ * Reuses the file of an earlier attempt.
+ */
 async function firstFile(run: FoundingRun, site: DeploymentSite): Promise<string> {
   const { documents, engine } = run.base;
   const { id, proposal } = run.planned;

@@ -1,6 +1,6 @@
 /**
- * This worker thread decrypts two datasets and compares them for the judge.
- * The thread has a memory limit, because it parses untrusted data.
+ * This worker thread decrypts two datasets and compares them. An authority's judge (judge.ts) starts it when the operator suspects that
+ * both datasets hold the same data. The thread has a memory limit, because it parses untrusted data.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

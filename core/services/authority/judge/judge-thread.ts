@@ -1,6 +1,6 @@
 /**
- * This worker thread decrypts and checks one file for the judge.
- * The file is untrusted, so the thread has a memory limit, and the file's key is the only secret that the thread gets.
+ * If a buyer does not confirm a purchase, an authority's judge (judge.ts) starts this worker thread to decrypt the sold file and check it
+ * against the offer. The file is untrusted, so the thread has a memory limit, and the file's key is the only secret that the thread gets.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

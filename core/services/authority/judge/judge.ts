@@ -1,5 +1,6 @@
 /**
- * The judge (docs/spec/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
+ * The judge (docs/spec/trade.md) runs in each authority service. For every sale that the buyer has not confirmed in time, it downloads the
+ * data from the storage nodes (proxies), checks it against the offer, and decides who gets the money.
  * Invariant: the judge decides against an owner only if the same step of the check fails in two attempts.
  * Each attempt uses a fresh download that matches the hash recorded on the chain.
  * After any other failure, such as a failed download, the judge retries until the sale's deadline.
@@ -80,7 +81,7 @@ export class Judge {
   /** Sales that could not be judged at the last attempt. The judge retries them at the next poll. */
   readonly #postponed = new Set<bigint>();
   /**
-   * The cache keys ({@link judgedOf}) of the offers that passed the check.
+   * The cache keys ({@link judgementCacheKey}) of the offers that passed the check.
    * Another offer with the same cache key passes without a new download.
    */
   readonly #passed = new Set<string>();
@@ -186,7 +187,8 @@ export class Judge {
         consequence: 'Nothing was judged.',
         remedy: 'Look up the id in the list of offers, and try again.',
       });
-    // The buyer of such an offer gets no key, and either side may have cheated. Without a verdict, both get their money back.
+    // Give no verdict if the offer was sold at a price other than the one it states.
+    // Its buyer gets no key, and either side may have cheated. Without a verdict, both get their money back.
     await requireStatedPrice(this.#options.trade, offer);
     const stored = await this.#options.verdicts.stored(offerId);
     if (stored !== undefined) return stored;
@@ -221,7 +223,7 @@ export class Judge {
   }
 
   /**
-   * Downloads a dataset's encrypted file into the folder `place`.
+   * Downloads a dataset's encrypted file into `workFolder`.
    * Returns the key that decrypts the file, or the reason why the header cannot be decrypted.
    */
   async #open(

@@ -1,4 +1,7 @@
-/** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
+/**
+ * Adds the HTTP routes through which the operator calls the judge, the part of an authority that checks sales which the buyer has not
+ * confirmed. The operator can have an offer checked or two datasets compared. Either may take minutes, so the client polls for the result.
+ */
 
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
@@ -19,7 +22,7 @@ import type { Signatures } from '../signatures.ts';
 import { Verdicts } from '../verdicts.ts';
 import { Judge } from './judge.ts';
 
-/** How long a finished answer stays in the cache. */
+/** How long a finished result stays in the cache. */
 const CACHE_MS = 10 * 60 * 1000;
 
 /**
@@ -60,11 +63,14 @@ function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: Auth
   });
 }
 
-/** A cache of pending and recent answers. */
+/** Caches running and recently finished jobs, so that a client can poll by repeating its request. */
 class SlowResponses<Result> {
   readonly #asked = new Map<string, { result?: Result; error?: unknown }>();
 
-  /** Returns the answer, or null while `work` is still running. @throws the error that `work` threw */
+  /**
+   * Starts `work` unless a job with this name is cached. Returns the result, or null while the job is still running.
+   * @throws the error that `work` threw
+   */
   ask(name: string, work: () => Promise<Result>): Result | null {
     const known = this.#asked.get(name) ?? this.#begin(name, work);
     if (known.error === undefined) return known.result ?? null;

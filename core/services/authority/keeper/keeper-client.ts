@@ -1,5 +1,6 @@
 /**
- * Runs an authority's share keeper in a child process. If the keeper sets `mustExit`, this module replaces the process with a new one.
+ * Runs the keeper in a child process, and forwards calls to it. The keeper is the part of an authority (one company's key service) that
+ * holds its share of the network's master secret. If the keeper sets `mustExit`, this module replaces the process with a new one.
  * Invariant: if a call deletes the share that was in use until then, the keeper's process exits before the call returns.
  * The deleted share therefore does not stay in memory.
  */
@@ -98,7 +99,10 @@ class KeeperProcess {
     return this.#fault !== undefined;
   }
 
-  /** The promise never rejects. If the process ends before it answers, the reply has a `fault`. */
+  /**
+   * Sends a call to the process, and returns the reply. The promise never rejects.
+   * If the process ends before it answers, the reply has a `fault`.
+   */
   call(call: KeeperCall): Promise<KeeperReply> {
     const { promise, resolve } = Promise.withResolvers<KeeperReply>();
     const timer = setResponseTimeout(() => this.#kill('ETIMEDOUT'), RESPONSE_TIMEOUT_MS);

@@ -1,8 +1,8 @@
 /**
- * The entry point of the share keeper's process. keeper-client.ts starts this process and sends it one call at a time.
- * Invariant: only this process reads and writes the documents that contain shares.
- * The parent process must not read even the encrypted documents, because it knows the home's key.
- * An old share could otherwise be recovered from the parent's memory.
+ * The entry point of the keeper, the child process that holds an authority's share of the network's master secret. keeper-client.ts starts
+ * this process and sends it one call at a time.
+ * Invariant: only this process reads and writes the documents that contain shares. The parent process must not read even the encrypted
+ * documents, because it knows the home's key. An old share could otherwise be recovered from the parent's memory.
  */
 
 import { flushCompileCache } from 'node:module';

@@ -1,5 +1,7 @@
 /**
- * The keeper does every computation that needs one of an authority's secrets: a share, a sealing secret or a founder's secret.
+ * Each authority (one company's key service) holds a share of the network's master secret.
+ * The keeper does every computation that needs this share, a founder's secret, or a sealing secret, the one-time key that decrypts a new
+ * share during an attempt to change the authorities.
  * The keeper has its own process (keeper-client.ts), because a JavaScript program can erase a secret from memory only by exiting.
  * Invariants: no method returns one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
  * The keeper saves a new share to disk before it returns a key part made from that share.
@@ -96,7 +98,7 @@ export class ShareKeeper {
     return held && encodeTwins(this.#engine, held.twins);
   }
 
-  /** Returns null if this authority has no current share. */
+  /** Returns this authority's part of the private key for `identity`, or null if this authority has no current share. */
   async keyPart(state: AuthoritiesState | null, identity: string): Promise<Uint8Array | null> {
     const held = await this.#shares.current(state);
     return held && encodeIdentityKey(this.#engine, makeKeyPart(this.#engine, held, identity, this.#random));

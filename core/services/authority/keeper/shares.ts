@@ -1,7 +1,8 @@
 /**
- * Stores an authority's shares of the network's secret: the current share, and the shares of changes that are not final yet.
+ * The network's master secret is split into shares, one for each authority (a company's key service), and every change of the authorities
+ * creates new shares. This module stores one authority's current share, and its shares from changes that are not final yet.
+ * Only share-keeper.ts uses it.
  * Invariant: a share is deleted only after a final block shows that the share can never be used again.
- * Only the share keeper uses this class (share-keeper.ts).
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
@@ -15,7 +16,10 @@ import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../../sharing/enrolment.ts';
 import { accountDocument } from '../account.ts';
 
-/** The limit applies to each proposer separately, so one authority cannot block the changes that other authorities propose. */
+/**
+ * The maximum number of pending shares.
+ * The limit applies to each proposer separately, so one authority cannot block the changes that other authorities propose.
+ */
 export const PENDING_SHARES_MAX = 16;
 
 /**

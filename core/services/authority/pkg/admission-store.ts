@@ -1,6 +1,7 @@
 /**
- * The admissions that the authority's operator has issued, one sealed document for each (docs/spec/admissions.md).
- * Invariant: a record holds only the public key, so nothing in it admits anybody.
+ * Stores the admissions that an operator has issued, one encrypted document for each (docs/spec/admissions.md). An admission is an approval
+ * in advance: it travels in an invitation, and lets one applicant become a member without waiting for the operator.
+ * Invariant: a record holds only the admission's public key, so nobody can join with what is stored here.
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
@@ -12,12 +13,13 @@ const recordSchema = z.strictObject({
   ...issuedAdmissionSchema.shape,
   version: z.literal(1),
   key: hexOfLength(32),
-  /** An open admission expires by the clock. */
+  /** The state `expired` is never stored, because it is derived from the current time. */
   state: issuedAdmissionSchema.shape.state.exclude(['expired']),
 });
 const admissionDocument = documentFamily('pkg-admission-', recordSchema);
 export type AdmissionRecord = z.infer<typeof recordSchema>;
 
+/** Returns the admission as the operator sees it at the time `nowMs`. An open admission past its deadline appears as expired. */
 export function issuedAt({ version: _, key: __, ...record }: AdmissionRecord, nowMs: number): IssuedAdmission {
   return record.state === 'open' && nowMs >= record.expiresAtMs ? { ...record, state: 'expired' } : record;
 }
@@ -51,7 +53,10 @@ export class AdmissionStore {
   }
 }
 
-/** Ends the open admissions of a restored home, because each may have been used or withdrawn after the backup. Returns their number. */
+/**
+ * Cancels the open admissions after a home was restored from a backup, because each may have been used or withdrawn since then.
+ * Returns how many were cancelled.
+ */
 export async function cancelOpenAdmissions(documents: Documents, savedAtMs: number): Promise<number> {
   const store = await AdmissionStore.open(documents);
   const open = store.all().filter((record) => issuedAt(record, savedAtMs).state === 'open');

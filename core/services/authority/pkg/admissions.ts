@@ -1,6 +1,8 @@
 /**
- * Lets the operator admit in advance, and approves the applicant who proves that it holds an admission (docs/spec/admissions.md).
- * Invariant: the use is on disk before the approval, so no crash lets an admission approve two applicants.
+ * Serves the HTTP routes for admissions (docs/spec/admissions.md). An admission is the operator's approval in advance, and travels in an
+ * invitation file. An applicant who proves that it holds an unused admission becomes a member at once.
+ * Invariant: the admission is marked as used on disk before the applicant is approved, so no crash lets one admission approve two
+ * applicants.
  */
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
@@ -26,9 +28,12 @@ import { type Application, newApplication } from './state.ts';
 
 const DAY_MS = 86_400_000;
 const OPEN_MAX = 10_000;
-/** Anybody with the file can be refused, under ever new keys. Only the first are stored and logged, so none can be pushed out. */
+/**
+ * How many refused uses of one admission are stored and logged. Anybody who has the invitation file can cause any number of refusals with
+ * new keys. Only the first ones are kept, so later ones cannot push them out.
+ */
 const REFUSED_MAX = 10;
-/** An applicant can also ask for the roles of services, which no admission grants. */
+/** The roles that an admission can grant. An applicant can also ask for the roles of services, but never gets them through an admission. */
 const MEMBER_ROLES = entityRoles.owner | entityRoles.consumer;
 
 export class PkgAdmissions {
@@ -69,7 +74,10 @@ export class PkgAdmissions {
     });
   }
 
-  /** Before the hand-over, only the operator's own key can spend the treasury. */
+  /**
+   * Returns whether the authority can pay a new member's starting coins.
+   * Until the network's creator hands control over to the authorities, only the operator's own key can spend from the treasury.
+   */
   async #paysCoins(): Promise<boolean> {
     const { authorities } = this.#context;
     return authorities !== null && (await authorities.state()).networkFile !== null;
@@ -146,7 +154,9 @@ export class PkgAdmissions {
   }
 }
 
-/** Keeps the roles and coins that the operator has given meanwhile. */
+/**
+ * Returns the application as approved by this admission. Roles and starting coins that the operator has already granted take precedence.
+ */
 function admitted({ isKept: _, ...application }: Application, { startingCoins: wei }: AdmissionRecord): Application {
   const roles = application.state === 'approved' ? application.roles : application.roles & MEMBER_ROLES || MEMBER_ROLES;
   const approved: Application = { ...application, state: 'approved', roles };

@@ -1,6 +1,7 @@
 /**
- * Records where backups of a PKG were saved. Each backup holds the whole master secret.
- * The operator must therefore destroy the backups once the secret is split among several authorities.
+ * Records where backups of the PKG (private key generator, the network's key service) were saved.
+ * While one company runs the PKG alone, each backup holds the whole master secret.
+ * The operator must therefore destroy the backups once the secret is split among several companies' authorities.
  */
 
 import { existsSync } from 'node:fs';

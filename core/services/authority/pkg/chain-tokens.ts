@@ -1,4 +1,8 @@
-/** Issues the tokens for this node's chain endpoint, and lets the operator manage its auditors (docs/spec/chain-access.md). */
+/**
+ * In a closed network, reading the chain needs an access token (docs/spec/chain-access.md).
+ * This module issues the tokens for this company's chain endpoint to members, services and auditors.
+ * It also lets the operator add and remove auditors, who are outsiders with read access for a limited time.
+ */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
@@ -39,19 +43,26 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
   addOperatorRoutes(app, context, parts.readers);
 }
 
-/** Returns the pseudonym's member, if this authority knows it. */
+/**
+ * Authorises a request that is signed by a pseudonym (a member's account on the chain), and throws if its access has ended.
+ * Returns the member's application, if this authority knows it.
+ */
 async function admitPseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<Application | undefined> {
   const { authentication, chain, applications, clock } = context;
   const entity = await authentication.entity(request, chain, { roles: 0, expiredAllowed: true, revokedAllowed: true });
   if (await hasLostAccess(index, entity, clock.nowMs())) throw accessEnded();
   const member = applications.byPseudonym(entity.pseudonym);
-  // A refusal or an unfinished revocation leaves the pseudonym on the chain. Its expiry then ends the membership.
+  // If a member was refused, or its revocation is unfinished, the pseudonym is still enrolled on the chain.
+  // Its access then ends when that enrolment expires.
   const hasLapsed = !entity.revoked && BigInt(Math.floor(clock.nowMs() / 1000)) > entity.expiry;
   if (hasLapsed && member !== undefined) requireNotRejected(member);
   return member;
 }
 
-/** Returns the application if an applicant has signed. */
+/**
+ * Authorises a request that is signed with the key of a service, an auditor or an applicant, and throws if the signer may not read the
+ * chain. Returns the application if the signer is an applicant.
+ */
 async function admitKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<Application | undefined> {
   const { authentication, applications, clock } = context;
   const key = await authentication.signer(request, (keyId) => keyId);
@@ -89,7 +100,10 @@ function isService({ followed: { network }, clock }: AuthorityContext, plans: Pl
   );
 }
 
-/** A majority can revoke a member whom this company still approves. */
+/**
+ * Returns whether all of the member's enrolled pseudonyms have lost their access.
+ * This can happen although this company still approves the member, because a majority of the companies can revoke it.
+ */
 async function isOutvoted({ followed, chain, clock }: AuthorityContext, { index }: Parts, { enrolments }: Application): Promise<boolean> {
   if ((followed.network.authorities?.members.length ?? 1) === 1) return false;
   let wasEnrolled = false;

@@ -1,6 +1,7 @@
 /**
- * Handles enrolment at the PKG (paper, section 6.1). People apply under their real names.
- * The operator approves or refuses each application. The PKG then enrols the pseudonyms of approved applicants.
+ * Handles membership at the PKG (private key generator), the network's key service (paper, section 6.1).
+ * People apply under their real names, and the operator approves or refuses each application.
+ * The PKG then enrols an approved member's pseudonyms, its accounts on the chain, by signing that each belongs to a known member.
  */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
@@ -135,7 +136,7 @@ export class PkgEnrolments {
     return applications.exclusively(async () => {
       const existing = applications.byApplicant(applicantKey);
       if (existing !== undefined) {
-        // If this PKG got the application while it ran an older version, it has the spelling without joiners.
+        // An older version of this PKG may have stored the name and contact without Unicode joiner characters, so accept that spelling too.
         const isSame = (kept: string, sent: string) => kept === sent || kept === withoutJoiners(sent);
         if (isSame(existing.name, name) && isSame(existing.contact, contact)) return statusOf(existing);
         throw new AppError('PKG_APPLICATION_EXISTS', {
@@ -249,8 +250,9 @@ export class PkgEnrolments {
   }
 
   /**
-   * Returns the new expiry of each enrolled pseudonym that gains a role. The registry takes only a later date than it has.
-   * The date follows from the chain, so an authority that missed the earlier enrolment signs the same one as the others.
+   * Returns the new expiry of each enrolled pseudonym that gains a role.
+   * The registry contract accepts a new enrolment only if it expires later than the current one.
+   * The expiry is computed from the chain's entry, so an authority that missed the earlier enrolment signs the same expiry as the others.
    */
   async #expiriesForNewRole(pseudonyms: readonly Pseudonym[], nowMs: number): Promise<Map<Hex, number>> {
     const { chain, limits } = this.#options;
@@ -264,8 +266,8 @@ export class PkgEnrolments {
   }
 
   /**
-   * Signs the revocation of one pseudonym at its member's request. The membership stays as it is, and the chain keeps the revocation.
-   * An authority that missed the enrolment relies on the proof of possession, as it would for an enrolment.
+   * Signs the revocation of one pseudonym at its member's request. The membership is unchanged, and the revocation is stored only on the
+   * chain. If this authority missed the pseudonym's enrolment, it relies on the member's proof that it holds the pseudonym's key.
    */
   async #revokeOwn(request: FastifyRequest): Promise<{ version: 1; signature: Hex }> {
     const { applications, account, domain, log } = this.#options;

@@ -1,4 +1,7 @@
-/** Tells a member which starting coins the operator has granted. No payment depends on these routes. */
+/**
+ * Serves the routes through which a new member learns how many starting coins, its initial balance, the operator has granted.
+ * The amount is only for information: no payment depends on these routes.
+ */
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
@@ -12,7 +15,8 @@ const announcedDocument = documentFamily('announced-coins-', startingCoinsSchema
 
 export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityContext): void {
   const { applications, documents, requireOperator } = context;
-  // A sole operator's own program pays, so the authority knows that amount only from this announcement.
+  // If one operator runs the network alone, the operator's own program pays the coins.
+  // The authority service then learns the amount only from this announcement.
   app.post('/v3/granted-coins', async (request) => {
     await requireOperator(request);
     const announced = readJsonBody(bodyBytes(request), startingCoinsSchema);

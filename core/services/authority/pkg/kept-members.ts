@@ -1,6 +1,8 @@
 /**
- * Keeps members able to renew when the companies that approved them leave (docs/spec/authorities.md).
- * The authority approves a member whom a majority of the current companies approves. About all others, it asks its operator in one proposal.
+ * A member can renew its enrolment only while a majority of the companies that run the network approve it, and those companies can change
+ * (docs/spec/authorities.md). So each company's authority service regularly compares its member list with those of the others.
+ * It automatically approves, or "keeps", a member whom a majority of the current companies approve.
+ * It asks its operator about the remaining members in a single proposal.
  * Invariant: this module never overrides the operator's own decision about a member.
  */
 
@@ -33,7 +35,7 @@ import { type Application, newApplication } from './state.ts';
 const POLL_MS = 1000;
 /** The pause between two comparisons. After a failure, the pause starts short and doubles up to this length. */
 const COMPARE_MS = 10 * 60_000;
-/** Further members follow in the next proposal. */
+/** The maximum number of members in one proposal. Further members follow in the next proposal. */
 const PROPOSED_MAX = 500;
 
 /** The latest proposal, and the members that its approval covers. */
@@ -61,7 +63,7 @@ export class KeptMembers {
     this.#signatures = signatures;
     this.#names = names;
     const task = context.scheduler.repeat('members-not-compared', COMPARE_MS, () => this.#run(), { retryMs: () => this.#retryMs });
-    // The decision may be about this module's proposal, or about a revocation.
+    // Compare again after each decision by the operator, because it may concern this module's proposal or a revocation.
     approvals.onDecided(() => task.wake(POLL_MS));
     context.followed.onRenewed.push(() => task.wake(POLL_MS));
   }
@@ -80,7 +82,10 @@ export class KeptMembers {
     });
   }
 
-  /** Only a majority can put a pseudonym on the chain. */
+  /**
+   * Returns whether the member counts as admitted to the network.
+   * An unrevoked pseudonym on the chain proves this, because only a majority of the authorities can enrol one.
+   */
   async #isAdmitted({ applicationId, enrolments, isKept }: Application): Promise<boolean> {
     if (this.#enrolled.has(applicationId) || (isKept && enrolments.length === 0)) return true;
     for (const { enrolment } of enrolments) {
@@ -107,7 +112,9 @@ export class KeptMembers {
     return COMPARE_MS;
   }
 
-  /** Returns whether all authorities answered. */
+  /**
+   * Fetches the other authorities' member lists, and adopts their members and confirmed names. Returns whether all authorities responded.
+   */
   async #compare(): Promise<boolean> {
     const { followed, applications } = this.#context;
     const { threshold } = panelOf(followed.network, null);
@@ -124,7 +131,8 @@ export class KeptMembers {
     }
     for (const { name, companies } of countNames(responses.map(({ response }) => response.names)))
       await this.#names.keep(name, companies >= threshold);
-    // A silent company may hold the missing approvals, so only a long silence leads to a proposal.
+    // An unreachable company may hold the missing approvals, so ask the operator only if all responded or the failures have lasted a long
+    // time.
     if (!hasFailures || (this.#retryMs === COMPARE_MS && lacking.length > 0)) await this.#askOperator(lacking.slice(0, PROPOSED_MAX));
     return !hasFailures;
   }
@@ -136,7 +144,7 @@ export class KeptMembers {
     const asked = await documents.load(document);
     if (asked?.id === id && asked.isRefused) return;
     if (asked !== undefined && asked.id !== id) {
-      // The next comparison applies an approval that has just arrived.
+      // If the operator has just approved the previous proposal, keep it, so that the next run applies it.
       if ((await this.#approvals.find(asked.id))?.state === 'approved') return;
       const outcome =
         members.length === 0 ? say`These members need no further decision.` : say`A proposal with the current list of members replaces it.`;
@@ -172,7 +180,10 @@ export class KeptMembers {
     });
   }
 
-  /** Leaves a kept member to the operator again. This authority may know none of the pseudonyms that a revocation names. */
+  /**
+   * Resets a kept member to pending after another company reports it as revoked, so that our operator decides.
+   * The revocation alone is not enough, because this authority may know none of the revoked pseudonyms.
+   */
   #release(applicantKey: Hex): Promise<void> {
     const { applications, log } = this.#context;
     return applications.exclusively(async () => {

@@ -1,6 +1,8 @@
 /**
- * Lets the operator confirm the names of members, and signs these names for the members' pseudonyms (docs/spec/names.md).
- * Invariant: names appear only in sealed documents, never in the log or an error.
+ * Members trade under pseudonyms (accounts on the chain), but can ask to show a confirmed real name (docs/spec/names.md).
+ * This module lets the operator confirm or refuse such a name.
+ * The company's authority service then signs the name for the pseudonyms that the member chooses.
+ * Invariant: names are stored only in encrypted documents, and never appear in the log or an error.
  */
 
 import type { FastifyInstance } from 'fastify';
@@ -76,14 +78,20 @@ export class PkgNames {
     });
   }
 
-  /** Returns the confirmed names that are in use. A name that never had a majority must not trouble other operators. */
+  /**
+   * Returns the confirmed names that are in use, for the other authorities to adopt.
+   * Unused names are omitted, so that other operators are not asked about a name that never had a majority.
+   */
   confirmed(): MemberName[] {
     return this.#all().flatMap(({ applicantKey, name, state, pseudonyms, isKept }) =>
       state === 'confirmed' && (isKept || pseudonyms.length > 0) ? { applicantKey, name } : [],
     );
   }
 
-  /** Takes over a name that other companies have confirmed. Their majority decides only if the member's approval rests on them too. */
+  /**
+   * Adopts a name that other companies have confirmed. The name is confirmed automatically only if a majority confirmed it, and this
+   * authority also approved the member on the other companies' word. Otherwise it needs our operator's decision.
+   */
   keep({ applicantKey, name }: MemberName, hasMajority: boolean): Promise<void> {
     const { applications } = this.#context;
     return applications.exclusively(async () => {
@@ -104,7 +112,8 @@ export class PkgNames {
     if (applications.byPseudonym(pseudonym)?.applicationId !== applicationId) throw notYours(pseudonym);
     const names = this.#namesOf(applicationId);
     if (names.some((other) => other.name !== name && other.pseudonyms.includes(pseudonym))) throw nameFixed(pseudonym);
-    // An unsigned name may never become public, so a refusal must not reveal it.
+    // Report a conflict only with a name that was already signed.
+    // An unsigned name may never become public, so the error must not reveal it.
     if (this.#rivals(applicationId, name).some((other) => other.pseudonyms.length > 0)) throw nameTaken();
     const known = this.#find(applicationId, name);
     if (known === undefined && (step === 'request' || !names.some(isPending))) await this.#save(applicationId, pendingName(name));
@@ -160,7 +169,7 @@ export class PkgNames {
     return this.#namesOf(applicationId).find((stored) => stored.name === name);
   }
 
-  /** A pending name replaces the earlier pending one. */
+  /** Stores one name of a member. A new pending name replaces the member's earlier pending name. */
   async #save(applicationId: Hex, changed: StoredName): Promise<void> {
     const { documents, log } = this.#context;
     const isNewState = this.#find(applicationId, changed.name)?.state !== changed.state;

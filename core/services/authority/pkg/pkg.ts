@@ -1,7 +1,7 @@
 /**
- * The service of an authority in a network (paper sections 6.1 and 6.2; docs/spec/authorities.md).
- * If a network has only one authority, that authority is the PKG.
- * This file creates the service's modules and connects them through a shared `AuthorityContext`.
+ * Starts the service of an authority that belongs to a network (paper sections 6.1 and 6.2; docs/spec/authorities.md). An authority is one
+ * company's service that admits members, issues decryption keys and judges unconfirmed sales. Together, a network's authorities act as the
+ * paper's private key generator (PKG). This file creates the service's modules and connects them through a shared `AuthorityContext`.
  */
 
 import type { FastifyInstance } from 'fastify';
@@ -49,7 +49,10 @@ export interface PkgConfig
     Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'freshness' | 'trade' | 'authorities'> {
   readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
-  /** Lists the enrolled accounts. Without it, the authority sends no allowances and issues no tokens. */
+  /**
+   * The local index of the chain, which lists the enrolled accounts.
+   * Without it, the authority sends no allowances for transaction fees, and issues no access tokens for the chain.
+   */
   readonly index?: ChainIndex;
   readonly limits?: Partial<EnrolmentLimits>;
 }

@@ -1,4 +1,7 @@
-/** Stores which members have fetched a token, and the auditors. It holds only the public half of an auditor's key. */
+/**
+ * In a closed network, reading the chain needs an access token (chain-tokens.ts). This module stores which members have ever fetched a
+ * token, and the auditors, the outsiders to whom the operator has given read access. Only an auditor's public key is stored.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -37,7 +40,7 @@ export class ReaderStore {
     return this.#readers.applicationIds.includes(applicationId);
   }
 
-  /** The list is sorted, so it does not tell who came when. */
+  /** Records that a member has fetched a token. The list is kept sorted, so it does not reveal the order in which members did so. */
   async noteFetched(applicationId: Hex): Promise<void> {
     if (this.hasFetched(applicationId)) return;
     await this.#change(({ applicationIds }) => ({ applicationIds: [...new Set([...applicationIds, applicationId])].sort() }));
@@ -56,7 +59,7 @@ export class ReaderStore {
   }
 }
 
-/** Ends the access of a restored home's auditors, because each may have been taken back after the backup. */
+/** Removes all auditors after a home was restored from a backup, because their access may have been withdrawn since then. */
 export async function removeAuditors(documents: Documents): Promise<void> {
   const store = await ReaderStore.open(documents);
   if (store.auditors.length > 0) await store.changeAuditors(() => []);

@@ -1,5 +1,6 @@
 /**
- * Lets members ask for a further role, and the operator decide (docs/spec/roles.md).
+ * Serves the routes through which a member asks for an additional role, for example an owner who also wants to buy, and through which the
+ * operator approves or refuses that request (docs/spec/roles.md).
  * Invariant: neither a request nor a decision changes the state of a membership, or takes a role away.
  */
 
@@ -46,7 +47,7 @@ async function receive(context: AuthorityContext, application: Application | und
   const { state, reason, roles, roleRequest: known } = application;
   if (state === 'refused' || state === 'revoked') return { role, state: 'refused', reason };
   const isListed = (roles & entityRoles[role]) !== 0;
-  // The decision on a pending application covers the roles that it lists.
+  // If the membership application is still pending and already lists this role, no separate request is needed.
   if (isListed && state === 'pending') return { role, state, reason: '' };
   if (!isListed && !again && known?.role === role && known.state === 'refused') return known;
   const status: RoleStatus = { role, state: isListed ? 'approved' : 'pending', reason: '' };

@@ -1,6 +1,8 @@
 /**
- * Proposes the starting coins that the operator has granted, as soon as the member has a pseudonym. The operator can be away.
- * Invariant: the authority approves at most one call for each member by itself.
+ * The operator can grant a new member starting coins, an initial balance from the network's treasury.
+ * This background task proposes the payment to the companies' authorities as soon as the member has a pseudonym (an account on the chain),
+ * so the operator need not be present.
+ * Invariant: the authority automatically approves at most one payment for each member.
  */
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';

@@ -1,6 +1,7 @@
 /**
- * The PKG's stored state. Sealed documents store the members and their pseudonyms. A database logs each identity that was issued a key.
- * Invariant: real names appear only in sealed documents, never in the database, the log or an error.
+ * Stores the state of the PKG (private key generator), the service that admits members and issues their keys. Encrypted documents hold the
+ * membership applications, with each member's pseudonyms (accounts on the chain). A database logs each identity for which a key was issued.
+ * Invariant: real names appear only in encrypted documents, never in the database, the log or an error.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -28,7 +29,7 @@ const applicationSchema = z.strictObject({
   roles: z.int(),
   reason: z.string(),
   enrolments: z.array(signedEnrolmentSchema),
-  /** Set if the approval rests on the word of other companies (kept-members.ts). */
+  /** Set if this authority approved the member because other companies had approved it (kept-members.ts). */
   isKept: z.literal(true).optional(),
   /** The member's latest request for a further role (roles.ts). */
   roleRequest: roleStatusSchema.optional(),
@@ -46,7 +47,7 @@ export function newApplication(applicantKey: Hex, { name, contact, roles }: Appl
 }
 
 /**
- * Stores each application as a sealed document, and indexes all applications in memory.
+ * Stores each application as an encrypted document, and indexes all applications in memory.
  * Callers must make their changes inside {@link exclusively}.
  */
 export class Applications {
@@ -92,7 +93,7 @@ export class Applications {
     return id === undefined ? undefined : this.#byId.get(id);
   }
 
-  /** Seals and stores the application. Lookups see the change only after it is on disk. */
+  /** Encrypts and stores the application. Lookups see the change only after it is on disk. */
   async save(application: Application): Promise<void> {
     await this.#documents.save(applicationDocument(application.applicationId), application);
     this.#index(application);

@@ -1,6 +1,9 @@
 /**
- * Passes plans and consents between the authorities. Each member that has approved a plan calls all others, until they have all consents.
- * Invariant: a member stores a plan only if it starts from the state that this member has verified.
+ * Exchanges plans and consents between the authority services of the companies that run a network.
+ * A plan is a change with several steps, such as adding or removing a company, and a consent is one company's signed approval of it.
+ * Each of the network's authorities that has approved a plan keeps calling the others until they have all necessary consents.
+ * Invariant: an authority that belongs to the network stores a plan only if the plan starts from the state that this authority has verified
+ * itself.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -33,7 +36,10 @@ import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
 interface Receiver {
   authenticate(request: FastifyRequest): Promise<unknown>;
-  /** Absent for a newcomer, which contacts no chain before its operator has approved. */
+  /**
+   * Reads the network's current state.
+   * Absent for an authority that has no network yet, because it contacts no chain before its operator has approved the plan.
+   */
   verifiedState?(): Promise<NetworkState>;
 }
 
@@ -78,7 +84,7 @@ export async function checkPlan(
 export class ConsentExchange {
   readonly #base: AuthorityBase;
   readonly #store: PlanStore;
-  /** By plan and company. An exchange that needs no repeat keeps its entry. */
+  /** The exchanges, keyed by plan and company. A complete exchange keeps its entry, so that it is not started again. */
   readonly #exchanges = new Map<string, Promise<void>>();
 
   constructor(base: AuthorityBase, store: PlanStore) {
@@ -86,7 +92,7 @@ export class ConsentExchange {
     this.#store = store;
   }
 
-  /** Starts the exchanges that are due. It does not wait for them, so a silent company delays no other. */
+  /** Starts the exchanges that are due. It does not wait for them, so an unreachable company does not delay the others. */
   start(): void {
     for (const stored of this.#store.unfinished().filter((plan) => this.#store.isApproved(plan))) {
       for (const peer of approversOf(stored.effects)) {
@@ -114,7 +120,10 @@ export class ConsentExchange {
     }
   }
 
-  /** Returns true if the peer needs nothing more. */
+  /**
+   * Sends our consents to a peer, with the plan if the peer lacks it, and stores the peer's consents.
+   * Returns true if the peer needs nothing more.
+   */
   async #exchange(stored: StoredPlan, peer: AuthorityCard): Promise<boolean> {
     const { id, effects } = stored;
     const { keys, stopped: signal } = this.#base;
@@ -124,7 +133,8 @@ export class ConsentExchange {
       return authorityConnection(peer, effects.listed).requestJson(request, consentResponseSchema);
     };
     let response = await send();
-    // A running plan has left the state at its start, so a company that missed the plan cannot check it.
+    // Do not send a running plan to a company that missed it.
+    // The network has moved on from the plan's starting state, so that company could not check it.
     if (response.consents === null && isAgreed(stored)) return true;
     if (response.consents === null) response = await send(effects.plan);
     const consents = response.consents ?? [];

@@ -1,6 +1,8 @@
 /**
- * Carries out the plans that have all approvals, one step at a time, and notices when a plan has ended.
- * The proposer drives. If a step stalls, the other approvers take over in turn. The chain accepts each step only once.
+ * Executes approved plans one step at a time, and notices when a plan has ended. A plan is a change to the network, such as adding or
+ * removing a company, that the companies approve once for all its steps. The driver runs in every company's authority service. The
+ * proposing company attempts a step first, and if the step stalls, the other approving companies take over one after another. This is safe,
+ * because the chain accepts each step only once.
  */
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
@@ -24,7 +26,7 @@ import { requireFileReady } from './policy.ts';
 import { orderEffectOf, paymentCall, planDelayed, readStep, shortCall } from './state.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
-/** Each further approver waits this much longer for a stalled step. */
+/** The approving companies take over a stalled step in a fixed order. Each waits this much longer than the previous one. */
 const TAKE_OVER_MS = 30_000;
 /** The pause after a failure is a fifth of the time that the step has stalled, and at most this long. */
 const RETRY_MS_MAX = 30_000;
@@ -38,7 +40,7 @@ export interface DriverParts {
   readonly ceremonies: Pick<Ceremonies, 'propose' | 'hasMadeKeys'>;
 }
 
-/** This authority's work on a plan's current step. */
+/** Records when this authority first saw a plan's current step, and when it may next attempt that step. */
 interface Turn {
   readonly step: string;
   readonly sinceMs: number;
@@ -78,7 +80,7 @@ export class PlanDriver {
     if (step.kind === 'done' && stored.effects.plan.ceremony && !ceremonies.hasMadeKeys(stored)) return store.end(stored, 'overtaken');
     if (step.kind === 'done' || step.kind === 'overtaken') return store.end(stored, step.kind);
     if (step.kind === 'ceremony') {
-      // A ceremony has its own driver, because its steps take minutes.
+      // A ceremony, which creates new proving keys, has its own driver, because its steps take minutes.
       stored.stepFailure = undefined;
       return;
     }
@@ -101,7 +103,7 @@ export class PlanDriver {
     stored.step = stepWords(effects, step);
     const last = this.#turns.get(stored);
     const sinceMs = this.#context.clock.nowMs();
-    // A clock that was set back begins the turn again.
+    // If the due time is further away than the longest possible wait, the clock was set back, so schedule the step again.
     const longestWaitMs = effects.start.authorities.members.length * TAKE_OVER_MS;
     if (last?.step === english(stored.step) && last.dueMs <= sinceMs + longestWaitMs) return last;
     const members = effects.start.authorities.members.map(({ account }) => account);
@@ -131,7 +133,7 @@ export class PlanDriver {
 
   async #publish(stored: StoredPlan, step: FileStep, file: string): Promise<void> {
     const content = step.addsMarket ? withMarketAt(step.content, stored.record.market ?? (await this.#deploy(stored))) : step.content;
-    // The chain records the file's hash, so the file needs no operator's key.
+    // Sign with the authority's own key. The file needs no operator's signature, because the chain records its hash.
     const text = signNetworkFile(content, this.#context.keys.requestKey.privateKey);
     await requireFileReady(this.#context, stored.effects, step, text);
     const effect = nameEffect(content.authorities.contract, networkFileHash(file), networkFileHash(text));
@@ -153,7 +155,7 @@ export class PlanDriver {
   async #changeAuthorities({ effects: { plan, authorities } }: StoredPlan, file: string): Promise<void> {
     const { followed, trade, chain, keys, stopped } = this.#context;
     await requireJudgeStays(followed.network, authorities, trade, chain);
-    // A failed attempt forces a long pause, so start one only when all receivers of a share answer.
+    // A failed attempt forces a long pause, so first check that every authority that will receive a key share is reachable.
     await Promise.all(authorities.map((card) => infoAt(card, stopped)));
     const next = signNetworkFile(contentWithList(file, authorities), keys.requestKey.privateKey);
     const progress = await this.#parts.changes.attempt({ kind: 'change', number: plan.start.changes + 1, file: next });

@@ -1,6 +1,8 @@
 /**
- * Decides what an approved plan lets this authority sign without asking again.
- * Invariant: it signs only the plan's next step, only with its own operator's approval, and only once the plan has all approvals.
+ * A plan is a change to the network, such as adding or removing a company, that each company's operator approves once for all its steps.
+ * This policy decides which contract calls the company's authority service may then sign without asking its operator again.
+ * Invariant: the authority signs only the plan's next step, only with its own operator's approval, and only once the plan has all
+ * approvals.
  */
 import canonicalize from 'canonicalize';
 import { isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
@@ -25,7 +27,10 @@ import { orderIn, requireStepReady } from '../validator-orders.ts';
 import { orderEffectOf, paymentCall, readStep } from './state.ts';
 import type { PlanStore } from './store.ts';
 
-/** Add this policy first, because the others would show a plan's step to the operator as a proposal. */
+/**
+ * Creates the signing policy for the steps of plans.
+ * Register it before the general policies, because they would show each step to the operator as a separate proposal.
+ */
 export function planPolicy(context: AuthorityContext, store: PlanStore): CallPolicy {
   return {
     async rule(call, support, { blockSeconds }) {
@@ -33,7 +38,7 @@ export function planPolicy(context: AuthorityContext, store: PlanStore): CallPol
       if (named === null) return null;
       const stored = store.running().find(({ id }) => id === named.id);
       if (stored === undefined || !store.isApproved(stored)) return { kind: 'wait' };
-      // A signature expires soon, so that nobody can keep it until the validators are less healthy.
+      // Accept only a short deadline, so that nobody can save our signature and use it later, when the validators are less healthy.
       const latest = Math.max(blockSeconds, context.clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS;
       if (await isNextStep(context, stored.effects, { call, text: named.file, latest })) return { kind: 'sign' };
       return { kind: 'refuse', reason: say`it is not the next step of the approved change` };
@@ -45,7 +50,10 @@ export function planPolicy(context: AuthorityContext, store: PlanStore): CallPol
   };
 }
 
-/** Lets a plan's approval count for its last step. `context` is absent for a newcomer, which has no share to give. */
+/**
+ * Lets the operator's approval of a plan also cover its last step, the change of the list of authorities.
+ * `context` is absent for an authority that is only joining, because it has no key share to pass on.
+ */
 export function planDecision(store: PlanStore, context?: AuthorityContext): PlanDecision {
   return async (proposal) => {
     if (proposal.kind !== 'change') return undefined;
@@ -62,7 +70,7 @@ export function planDecision(store: PlanStore, context?: AuthorityContext): Plan
   };
 }
 
-/** Checks that the services which a file brings into use answer with the right keys. @throws AppError */
+/** Checks that the services which a new network file brings into use are reachable and have the expected keys. @throws AppError */
 export async function requireFileReady({ stopped }: AuthorityContext, { plan }: PlanEffects, step: FileStep, text: string): Promise<void> {
   const { network } = readNetworkFile(text);
   const checks = plan.cards.map(async (card) => {

@@ -1,4 +1,8 @@
-/** Turns the request of this authority's operator into a plan, and approves it. */
+/**
+ * Turns an operator's request to add, update or remove companies into a plan, a change with several steps that the network's companies
+ * approve once. The request names joining companies by their cards, which hold a node's URL and public keys.
+ * This module checks that the plan can succeed, stores it, and records our own company's approval.
+ */
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -16,7 +20,7 @@ import { readStep, verifiedState } from './state.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
 /**
- * Returns null if there is nothing to change. A repeated request returns the same plan.
+ * Creates and approves the plan for `request`. Returns null if there is nothing to change. A repeated request returns the same plan.
  * @throws AppError `PLAN_*`, `CHANGE_*`, `CHAIN_*`
  */
 export async function propose(context: AuthorityContext, store: PlanStore, request: PlanRequest): Promise<StoredPlan | null> {
@@ -27,7 +31,8 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
   const same = store
     .all()
     .filter(({ effects: { plan } }) => plan.ceremony === undefined && keyOf(plan) === keyOf(requested(plan.start.file)));
-  // An authority that missed a waiting plan cannot accept it after the network file has changed.
+  // Reuse a plan that still waits for approvals only if the network file is unchanged.
+  // Otherwise an authority that missed the plan could no longer accept it.
   const open = same.findLast(
     (stored) => store.unfinished().includes(stored) && (isAgreed(stored) || stored.effects.plan.start.file === start.file),
   );
@@ -48,15 +53,19 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
 
 type Change = Pick<Plan, 'cards' | 'leaving'> & { readonly unknown?: string | undefined };
 
-/** Returns what a request means for a network file. `unknown` is a name that the file lacks. */
+/**
+ * Resolves a request against a network file, and returns the cards to apply and the accounts that leave.
+ * `unknown` is a company to be removed that the file does not list.
+ */
 export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
   const content = sharedContentOf(file);
   const companies = companiesIn(content);
   const isGiven = (account: Hex) => given.some(({ authority }) => authority.account === account);
-  // A successor may have the name of the leaving company.
+  // A company whose card is in the request does not leave, because a successor may have the same name as the leaving company.
   const leaving = companies.filter(({ name, account }) => remove.includes(name) && !isGiven(account)).map(({ account }) => account);
   const unknown = remove.find((name) => companies.every((company) => company.name !== name));
-  // A network's first plan needs every company's card. So does that of a lone company, whose card's validators have no seats yet.
+  // Add our own card where it is needed. A network's first plan needs every company's card.
+  // A company that runs the network alone needs its card too, because the validators on that card are not yet in the validator list.
   const needsOwn = content.nodes === undefined || content.authorities.members.length === 1;
   const addsOwn = own && needsOwn && !isGiven(own.authority.account) && !leaving.includes(own.authority.account);
   return { cards: addsOwn ? [own, ...given] : given, leaving, unknown };
@@ -70,7 +79,10 @@ export function companyUnknown(name: string): Error {
   return planInvalid(say`No company of this network has the name "${name}".`);
 }
 
-/** Refuses a plan that cuts off a company, or older members without confirmation. */
+/**
+ * Throws if other companies could not reach one of the plan's authorities.
+ * Also throws if the plan locks out members with an older release, unless the operator has confirmed that.
+ */
 export function requireReachableNetwork(effects: PlanEffects, request: PlanRequest): void {
   const { authorities } = effects;
   const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));

@@ -1,4 +1,8 @@
-/** Serves the routes of plans, and runs their background work (docs/spec/nodes.md). */
+/**
+ * Serves an authority's HTTP routes for plans, and runs their background work (docs/spec/nodes.md).
+ * A plan is a change to the network with several steps, such as adding or removing a company.
+ * Each company's authority service collects the companies' signed approvals, called consents, and then helps to execute the steps.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
@@ -16,13 +20,14 @@ import { verifiedState } from './state.ts';
 import { isAgreed, type PlanStore, progressOf, readersOf } from './store.ts';
 
 const POLL_MS = 1000;
-/** The operator waits at most this long until the other companies have a new plan. */
+/** How long the operator's request waits at most for a new plan to reach the other companies. */
 const SEND_MS = 3000;
 
 /** Adds the routes for an authority that has no network yet. It only receives plans. */
 export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
   addListRoute(app, base, store);
-  // A newcomer knows no other authority's key. The operators authenticate the plan by its code.
+  // Accept any signer, because this authority knows no other authority's key yet.
+  // The operators authenticate the plan by comparing its short code.
   addConsentRoute(app, base, store, { authenticate: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
   followPlans(base, store, [upkeepOf(base, store)]);
 }
@@ -64,7 +69,10 @@ function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStor
   });
 }
 
-/** Returns a step that applies approvals and deadlines, and tells the node which of its services the running plans need. */
+/**
+ * Returns a task that ends expired plans, records the operator's approvals, and notifies the company's node of the validators and storage
+ * nodes that the running plans need.
+ */
 function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void> {
   let assigned: string | undefined;
   return async () => {
@@ -82,7 +90,7 @@ function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void
   };
 }
 
-/** Repeats each step while a plan is open, and once more after its end. */
+/** Repeats each of `steps` while any plan is open, and once more after the last plan has ended. */
 function followPlans({ scheduler }: AuthorityBase, store: PlanStore, steps: readonly (() => Promise<void>)[]): void {
   for (const step of steps) {
     const task = scheduler.repeat('plan-not-followed', POLL_MS, async () => {

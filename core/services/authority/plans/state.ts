@@ -1,4 +1,7 @@
-/** Reads a plan's progress from the chain that this authority has verified, and turns its steps into calls. */
+/**
+ * A plan is an approved change to the network with several steps, such as adding or removing a company. This module finds a plan's next
+ * step from the chain that this authority has verified, and builds the contract calls that the companies sign for each step.
+ */
 import { type CallEffect, orderEffect, paymentEffect } from '../../../adapters/chain/call-effects.ts';
 import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -16,7 +19,10 @@ import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityContext } from '../context.ts';
 
-/** @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*` */
+/**
+ * Reads the state on which plans depend: the network file, the number of changes of the authorities, and the validators.
+ * @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*`
+ */
 export async function verifiedState({ authorities, followed, provider }: AuthorityContext): Promise<NetworkState> {
   if (authorities === null)
     throw planInvalid(say`This network still has a single key service (PKG), which has not been split among several authorities.`);
@@ -34,7 +40,7 @@ export async function readStep(context: AuthorityContext, effects: PlanEffects) 
   const state = await verifiedState(context);
   const { authorities, provider } = context;
   assert(authorities !== null && provider.follower !== null, 'a plan needs authorities and a verified chain');
-  // After a restart, a lagging chain node can show an old state. That must not end the plan.
+  // After a restart, a lagging chain node can show a state from before the plan began. Wait for the node, instead of ending the plan.
   const { start } = effects.plan;
   if (state.epoch < start.epoch || state.changes < start.changes) throw planDelayed(say`The service is still reading the chain.`);
   const paid: Hex[] = [];
@@ -43,17 +49,21 @@ export async function readStep(context: AuthorityContext, effects: PlanEffects) 
   return { step: nextStep(effects, { ...state, paid, checkpoint }), file: state.file };
 }
 
-/** The deadline is fixed, so the contract executes this payment only once. */
+/**
+ * Returns the call that pays `account` from the treasury.
+ * Its deadline is fixed, so every attempt builds the same call, and the contract executes it only once.
+ */
 export function paymentCall({ plan }: PlanEffects, account: Hex): AuthoritiesCall {
   return { ...paymentEffect(account, JUDGE_WEI), until: lastSecondOf(plan) };
 }
 
-/** Gives a step the short deadline that its signers accept. */
+/** Returns a call for `effect` with a short deadline, because the other authorities do not sign such a step with a long one. */
 export async function shortCall({ authorities, clock }: AuthorityContext, effect: CallEffect): Promise<AuthoritiesCall> {
   const blockSeconds = (await authorities?.state())?.blockSeconds ?? 0;
   return { ...effect, until: Math.max(Math.floor(clock.nowMs() / 1000), blockSeconds) + ATTEMPT_SECONDS };
 }
 
+/** Returns the contract call, without a deadline, that changes the list of validators in this step. */
 export function orderEffectOf({ plan, start, validatorLists }: PlanEffects, step: Extract<PlanStep, { kind: 'order' }>): CallEffect {
   const { contract } = start.authorities;
   const present = validatorLists[step.epoch - plan.start.epoch - 1] ?? plan.start.validators;

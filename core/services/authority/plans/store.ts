@@ -1,6 +1,7 @@
 /**
- * Stores the plans that an authority knows, with the companies' consents, and asks its operator about each.
- * Invariant: the authority consents only after its operator has approved. A consent is on disk before another authority gets it.
+ * Stores the plans that an authority (one company's key service) knows, and asks its operator to approve each. A plan is a change to the
+ * network with several steps, such as adding or removing a company. It is stored with its consents, the companies' signed approvals.
+ * Invariants: the authority consents only after its operator has approved. A consent is on disk before another authority gets it.
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
@@ -18,7 +19,10 @@ import { planWords, proposerOf } from '../../../sharing/nodes/plan-words.ts';
 import { type Approvals, approvalsFull, othersAmong } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 
-/** Limits on the open plans that the operator has not approved. Fifteen companies together cannot reach the second. */
+/**
+ * Limits on the open plans that the operator has not approved: per proposer, and in total.
+ * Even fifteen companies, the most that a network can have, cannot reach the total.
+ */
 const PROPOSER_WAITING_MAX = 4;
 const WAITING_MAX = 64;
 const ENDED_MAX = 16;
@@ -48,7 +52,7 @@ export interface StoredPlan {
   /** The remaining fields serve only the operator's view, and are not saved. */
   step?: Sentence | undefined;
   stepFailure?: Sentence | undefined;
-  /** What delays the nodes in a ceremony. */
+  /** The failures that delay the companies' nodes during a ceremony for new proving keys. */
   nodeFailures?: Sentence | undefined;
   readonly peerFailures: Map<Hex, Sentence>;
 }
@@ -85,7 +89,7 @@ export class PlanStore {
     return this.all().filter((stored) => stored.record.ending === undefined && !this.#hasExpired(stored));
   }
 
-  /** Returns the unfinished plans that have all approvals. This authority's operator need not be among them. */
+  /** Returns the unfinished plans that have all necessary approvals, even if this authority's operator has not approved them. */
   running(): StoredPlan[] {
     return this.unfinished().filter(isAgreed);
   }
@@ -123,7 +127,7 @@ export class PlanStore {
     await this.addConsents(stored, []);
   }
 
-  /** Keeps the valid ones of other authorities' consents, and adds this authority's own once the operator has approved. */
+  /** Stores those of the received consents that are valid. Also adds this authority's own consent once the operator has approved. */
   addConsents(stored: StoredPlan, received: Consents): Promise<void> {
     const { id, effects } = stored;
     const { keys, clock } = this.#base;
@@ -168,7 +172,9 @@ export class PlanStore {
     return this.#base.clock.nowMs() >= 1000 * (isAgreed(stored) ? lastSecondOf(plan) : plan.until);
   }
 
-  /** A full store forgets one plan that the operator has refused. */
+  /**
+   * Makes room for another plan if a limit is reached, by deleting one plan that the operator has refused. Throws if there is no such plan.
+   */
   async #makeRoom(proposer: Hex): Promise<void> {
     if (proposer === this.#base.keys.account.address) return;
     const waiting = this.unfinished().filter((stored) => !this.isApproved(stored));
@@ -206,7 +212,10 @@ export function isAgreed({ effects, record }: StoredPlan): boolean {
   return missingApprovals(effects, record.consents).count === 0;
 }
 
-/** Returns the request keys and storage keys of the companies in approved plans. They read a closed chain while they join or leave. */
+/**
+ * Returns the keys that may temporarily read a closed chain: the request keys and storage keys of the companies in approved plans.
+ * These companies need the access while they join or leave.
+ */
 export function readersOf(store: PlanStore): { key: Hex; untilMs: number }[] {
   return store
     .all()

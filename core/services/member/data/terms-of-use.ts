@@ -60,7 +60,10 @@ export async function requireVersion2Dataset(participant: LocalHome, datasetId: 
   });
 }
 
-/** A part has the current terms of its source, until its own are set or removed. */
+/**
+ * Returns the hash of a dataset's terms, or null.
+ * A part inherits the current terms of the dataset from which it was cut, until its own are set or removed.
+ */
 export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Promise<Hex | null> {
   const { documents } = participant;
   const own = await documents.load(attachedTermsDocument(datasetId));

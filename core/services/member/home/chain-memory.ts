@@ -1,4 +1,8 @@
-/** Remembers the blocks on which a home's documents rely, the nonces that it has used, and a loss of blocks (docs/spec/reconciliation.md). */
+/**
+ * Lets a home notice that the network was restored from a backup, and has lost its latest blocks. The home remembers the blocks on which
+ * its documents rely, and the transaction nonces that it has used. If the chain index finds such a block missing, a *loss* is stored here.
+ * Trading then waits until the home has reconciled its records with the chain (docs/spec/reconciliation.md).
+ */
 import { z } from 'zod';
 import type { ChainDependent } from '../../../adapters/chain/index/chain-index.ts';
 import type { BlockMark } from '../../../adapters/chain/index/final-events.ts';
@@ -11,12 +15,12 @@ import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { isDamage } from '../../../sharing/finished-steps.ts';
 
-/** One block is enough, unless several transactions end before the index reads the chain again. */
+/** The most blocks to remember. One is enough, unless several transactions end before the index reads the chain again. */
 const BLOCKS_MAX = 16;
 
 const lossSchema = z.strictObject({
   foundAtMs: z.number(),
-  /** The time of the newest block that the home knew before. */
+  /** The time of the newest block that the home knew before the loss. */
   blockSeconds: z.number(),
   /** Whether the home has used up its old nonces, and has the file of the restored network. */
   isPrepared: z.boolean(),
@@ -49,7 +53,10 @@ export class ChainMemory implements ChainDependent {
     this.#isOwn = isOwn;
   }
 
-  /** Call it once, before any other method. Without a readable document, the index alone finds a loss. */
+  /**
+   * Loads the stored state. Call this once, before any other method.
+   * If the document is damaged, only the index's own blocks can reveal a loss.
+   */
   async load(onUnreadable: ((error: AppError) => void) | undefined): Promise<void> {
     try {
       this.#stored = (await this.#documents.load(document)) ?? this.#stored;
@@ -71,7 +78,7 @@ export class ChainMemory implements ChainDependent {
     return this.#stored.loss;
   }
 
-  /** Returns a function that removes the listener. */
+  /** Calls `listener` when a loss is found. Returns a function that removes the listener. */
   onLoss(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -104,12 +111,15 @@ export class ChainMemory implements ChainDependent {
     await saved;
   }
 
-  /** Does nothing if another loss has followed `loss`. */
+  /** Marks `loss` as prepared, unless another loss has been found since. */
   async notePrepared(loss: Loss): Promise<void> {
     if (loss === this.loss) await this.#save({ loss: { ...loss, isPrepared: true } });
   }
 
-  /** Saves before it lets the home work again. Otherwise a restart would find the loss, and step back the new work. */
+  /**
+   * Clears the loss after the reconciliation.
+   * This is saved before trading may resume, because a restart would otherwise find the loss again and roll back the new work.
+   */
   async clearLoss(): Promise<void> {
     await this.#saving(() => this.#documents.save(document, { ...this.#stored, loss: null }));
     this.#stored = { ...this.#stored, loss: null };
@@ -121,7 +131,7 @@ export class ChainMemory implements ChainDependent {
   }
 }
 
-/** Uses the code of an outage, so all work waits as it does offline. */
+/** The error for work that a loss blocks. It has the code of an outage, so all work waits as it does offline. */
 export function networkRestored(): AppError {
   return new AppError('CHAIN_UNREACHABLE', {
     what: 'The network was restored from a backup.',

@@ -1,4 +1,8 @@
-/** The sender behind a home's outbox. It signs nothing on a wrong or restored chain, and tells the home how each transaction ended. */
+/**
+ * Wraps the sender of a member's transactions with safety checks. Nothing is signed if the chain is not that of the member's network, or if
+ * it has suffered a *loss*: the network was restored from a backup, and lacks blocks that this home relies on. After each transaction, its
+ * nonce and a block are stored in `ChainMemory`, so that a later loss can be detected.
+ */
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { markOfAnchor } from '../../../adapters/chain/index/verified-events.ts';
 import type { TransactionSender } from '../../../sharing/chain.ts';
@@ -11,7 +15,9 @@ export function checkedSender(
   checkNetwork: () => Promise<void>,
 ): TransactionSender {
   const { follower } = index.provider;
-  /** Catches up, because a transaction can be the first contact with the chain since a start or an outage. */
+  /**
+   * This also updates the index, which detects a loss. A transaction can be the first contact with the chain since a start or an outage.
+   */
   const requireNoLoss = async () => {
     memory.requireNoLoss();
     if (follower !== null && !index.status().isCurrent && !(await index.isJoining())) await index.catchUp();
@@ -28,7 +34,7 @@ export function checkedSender(
     prepare: (...values) => sender.prepare(...values),
     carries: (transaction, call) => sender.carries(transaction, call),
     async deliver(transaction, signal, replacing) {
-      // After a loss, the transaction could wait for ever behind the nonces that are free again.
+      // Abort if a loss is found meanwhile. The restored chain expects earlier nonces again, so this transaction could wait forever.
       const lost = new AbortController();
       const stopListening = memory.onLoss(() => lost.abort(networkRestored()));
       try {

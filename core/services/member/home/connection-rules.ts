@@ -1,4 +1,8 @@
-/** Pure rules that turn the evidence about each host into the state of a member's connection (docs/spec/health.md#the-connection). */
+/**
+ * Rates a member's connection to the three parts of its network: the chain, the authorities and the storage nodes. The input is each host's
+ * last answer or failure, which connection.ts collects. A part is working, limited, down or unknown, depending on how many of its hosts
+ * answer. These functions do no input or output (docs/spec/health.md#the-connection).
+ */
 import { connectionFault, firewallRemedy } from '../../../adapters/http/connection/connection-reason.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { hostsAndPorts } from '../../../base/hosts.ts';
@@ -45,7 +49,8 @@ export function authoritiesPart(hosts: readonly HostEvidence[], majority: number
 }
 
 export function storagePart(hosts: readonly HostEvidence[], threshold: number, nowMs: number): ConnectionPartView {
-  // A network of version 1 can have fewer nodes than an offer of version 2 needs.
+  // An offer needs `2 * threshold - 1` storage nodes, and a delivery needs `threshold`.
+  // A network of version 1 can have fewer nodes than such an offer needs, so the number is capped.
   const needed = { working: Math.min(2 * threshold - 1, hosts.length), limited: threshold };
   return servicePart(hosts, needed, (places) => say`No storage node answers at ${places}.`, nowMs);
 }

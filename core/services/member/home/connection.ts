@@ -1,5 +1,7 @@
 /**
- * Probes the network's hosts, and notes which of them have answered this program (the evidence).
+ * Tracks whether a member's program can reach its network, for the connection status that the user sees.
+ * It probes the authorities and storage nodes, and keeps each host's last answer or failure, called the *evidence*.
+ * The chain's evidence comes from the chain index, and connection-rules.ts turns all of it into a state.
  * Invariant: evidence is never stored, so each start begins with `unknown`.
  */
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
@@ -40,12 +42,15 @@ export class Connection {
     this.#storageNodes = storageNodes;
   }
 
-  /** Whether a closed network has refused a newcomer. Its connection works, and only the approval is missing. */
+  /**
+   * Whether a members-only chain has refused this home because it has not joined yet.
+   * The connection then works, and only the approval is missing.
+   */
   get awaitsAccess(): boolean {
     return this.#ports.pseudonyms.length === 0 && this.#ports.index.status().failure?.data.isRefused === true;
   }
 
-  /** Uses only the evidence so far, and sends no request. */
+  /** Returns the connection's state from the evidence so far, without sending a request. */
   view(): ConnectionView {
     const { network, clock, index, pkg } = this.#ports;
     const nowMs = clock.nowMs();
@@ -68,7 +73,7 @@ export class Connection {
     return this.view();
   }
 
-  /** Asks every authority and storage node, and gives each storage node its full time. Concurrent callers share the requests. */
+  /** Probes every authority and storage node, and waits for each storage node until its timeout. Concurrent callers share the requests. */
   async probe(): Promise<void> {
     this.#probing ??= Promise.all([
       this.#probeAuthorities(),
@@ -94,7 +99,7 @@ export class Connection {
   #waitBriefly({ chain, authorities, storage }: ConnectionView): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const timer = setResponseTimeout(resolve, WAIT_MS);
-    // The index's status shows an expected failure, so only a fault is thrown.
+    // Ignore expected failures, because the index's status shows them. Only unexpected errors are thrown.
     const ignoreAppError = (error: unknown) => (isAppError(error) ? undefined : Promise.reject(error));
     const reading = chain.state === 'unknown' ? this.#ports.index.catchUp().catch(ignoreAppError) : undefined;
     const probing = authorities.state === 'unknown' || storage.state === 'unknown' ? this.probe() : undefined;
@@ -120,7 +125,7 @@ export class Connection {
     return this.#note(`storage ${url}`, (ended) => client.info(ended), signal);
   }
 
-  /** Notes each outcome at once, so that a silent host does not hide the answers of the others. */
+  /** Sends one probe and records its outcome at once, so that a silent host does not delay the results of the others. */
   async #note(key: string, request: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<void> {
     const { clock } = this.#ports;
     try {

@@ -1,4 +1,8 @@
-/** What a delegate's home holds in the place of a recovery phrase (docs/spec/delegates.md). */
+/**
+ * Defines the identity of a *delegate*: a separate home that trades for a member on an unattended computer.
+ * Instead of the member's recovery phrase, it holds this `Delegation`, which gives it the keys of only one pseudonym.
+ * A stolen computer therefore does not reveal the member's other keys (docs/spec/delegates.md).
+ */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -10,7 +14,7 @@ export const delegationSchema = z.strictObject({
   seed: hexOfLength(64),
   number: z.int().min(0),
   name: z.string().max(80),
-  /** The address that receives the earnings above the working balance. */
+  /** The delegate keeps `workingBalance` for its trades, and sends any further earnings to this address. */
   payout: hexOfLength(20),
   workingBalance: weiText,
 });

@@ -1,4 +1,7 @@
-/** Stores the most that a member pays for one transaction, in wei. */
+/**
+ * Stores the highest fee that a member is willing to pay for one transaction on the chain.
+ * The amount is in wei, the smallest unit of a coin. A default applies until the user sets a limit.
+ */
 import { z } from 'zod';
 import { defaultFeeLimit } from '../../../adapters/chain/fees.ts';
 import { type Documents, singleDocument } from '../../../sharing/documents.ts';

@@ -1,6 +1,8 @@
 /**
- * Holds a newcomer's admission until the inviting authority has answered (docs/spec/admissions.md).
- * Invariant: the answer erases the secret. Only the reason of a refusal stays.
+ * Stores and presents a newcomer's *admission*: a secret from its invitation, with which an operator has approved the membership in
+ * advance. The home keeps the admission until the authority that issued it has answered, so the application can be retried
+ * (docs/spec/admissions.md).
+ * Invariant: any answer erases the secret. Only the reason for a refusal is kept.
  */
 import { z } from 'zod';
 import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
@@ -38,7 +40,7 @@ export async function admissionRefusal(documents: Documents): Promise<AppError |
   return refusal && admissionRefused(refusal);
 }
 
-/** Proves a held admission to `client`, if that is the inviting authority. Safe to repeat. */
+/** Applies for membership with the stored admission, if `client` belongs to the authority that issued it. Safe to repeat. */
 export async function presentAdmission(documents: Documents, client: PkgClient, presentation: Presentation): Promise<void> {
   const { network, applicant, details, signal } = presentation;
   const admission = (await documents.load(document))?.admission;

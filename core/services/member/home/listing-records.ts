@@ -1,4 +1,7 @@
-/** The documents of a home's own listings. Only selling/listings/own-listings.ts writes them. */
+/**
+ * Defines the documents in which an owner's home stores its listings. A listing offers a dataset or feed at a price.
+ * Each change makes a new signed version, which is sent to the storage nodes. Only selling/listings/own-listings.ts writes these documents.
+ */
 import { z } from 'zod';
 import { documentFamily } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -13,11 +16,11 @@ const storedSchema = z.strictObject({
   pseudonymIndex: z.int().min(0),
   /** Oldest first. */
   versions: z.array(versionSchema).min(1),
-  /** The newest version that enough nodes have, and the market of those nodes. */
+  /** The newest version that has reached enough storage nodes, and the market contract to which those nodes belong. */
   sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
   /** The buyers whom the owner has approved (true) or refused (false). */
   buyers: z.record(z.string(), z.boolean()),
-  /** The dataset that the owner gave the price, if the listing sells its copy without the original file. */
+  /** The dataset that the owner chose to list. Set only if the listing actually sells a copy of it that lacks the original file. */
   sourceId: hexOfLength(32).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
 });

@@ -1,4 +1,8 @@
-/** A member's client for the authorities: applications, enrolments, names and identity keys. It follows changes of their list. */
+/**
+ * A member's client for the network's *authorities*, the services that admit members and together act as the private key generator (PKG).
+ * Through it, a member applies for membership, has its pseudonyms enrolled and its name confirmed, and collects decryption keys.
+ * Most calls go to all authorities (the *panel*) and need a majority. The panel can change, so the client follows the list on the chain.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { collectEnrolments } from '../../../adapters/http/clients/enrolment-collector.ts';
@@ -120,7 +124,7 @@ export class MemberAuthorities implements TradePkg {
     const [person] = largestGroup(known, ({ name, contact }) => JSON.stringify([name, contact]));
     if (person !== undefined) return { ...person, roles: known.reduce((bits, { roles }) => bits | roles, 0) };
     const failure = noMajority(authorities.panel, responses);
-    // The PKG of the first release lacks the route.
+    // `NOT_FOUND` comes from a PKG of the first release, which lacks this HTTP route.
     if (failure.code === 'PKG_APPLICATION_UNKNOWN' || failure.code === 'NOT_FOUND') return undefined;
     throw failure;
   }
@@ -173,7 +177,10 @@ export class MemberAuthorities implements TradePkg {
     return this.#withCurrent((authorities) => collectRevocation(authorities, this.#options.applicant, idAt, keys));
   }
 
-  /** Asks for a name for one of the member's pseudonyms. An authority whose account is in `signatures` is not asked again. */
+  /**
+   * Asks the authorities to confirm a name for one of the member's pseudonyms.
+   * An authority whose account is in `signatures` is not asked again.
+   */
   async askName(
     applicationId: Hex,
     keys: PseudonymKeys,
@@ -241,13 +248,19 @@ export class MemberAuthorities implements TradePkg {
     await ifWritable(() => documents.save(document, { version: 1, triedAtMs: nowMs, counts }));
   }
 
-  /** Runs before each request about the application, because the inviting authority may have missed the first one. */
+  /**
+   * Presents the advance approval from the member's invitation, if the home still holds one.
+   * This runs before each request about the application, because the inviting authority may have missed the first attempt.
+   */
   #presentAdmission(client: PkgClient, details: () => Promise<Applicant | undefined>, signal: AbortSignal): Promise<void> {
     const { applicant, documents } = this.#options;
     return presentAdmission(documents, client, { network: this.#network, applicant, details, signal });
   }
 
-  /** Returns a request for the application's status. It first applies to an authority that lacks the application. */
+  /**
+   * Returns a function that asks one authority for the application's status.
+   * If that authority lacks the application, the function submits it.
+   */
   #statusRequest(applicationId: Hex): StatusRequest {
     const { applicant } = this.#options;
     let details: Promise<Applicant | undefined> | undefined;
@@ -313,7 +326,7 @@ export class MemberAuthorities implements TradePkg {
   }
 }
 
-/** Returns a request for the id under which an authority has the application. */
+/** Returns a function that asks one authority for the id under which it has the application. */
 function applicationIdAt(statusAt: StatusRequest) {
   return async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
 }
@@ -326,7 +339,7 @@ async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): P
     (statuses) => {
       if (statuses.length < panel.threshold) return false;
       const joint = jointStatus(panel, statuses);
-      // A slow authority may complete the majority for a further role.
+      // Keep waiting while some authority has approved a role that lacks a majority, because a slow authority may complete that majority.
       return joint.state !== 'pending' && statuses.every(({ state, roles }) => state !== 'approved' || (roles & ~joint.roles) === 0);
     },
   );

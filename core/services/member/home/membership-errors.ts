@@ -1,4 +1,8 @@
-/** The errors of enrolments and renewals. */
+/**
+ * Builds the errors that a user sees when joining a network or renewing a membership fails. A member trades under pseudonyms, and each
+ * needs an *enrolment*: a statement with an expiry date, signed by the network's key service (PKG). Some errors concern a *delegate*, a
+ * separate home that uses one pseudonym on an unattended computer, and whose enrolment only its member can renew.
+ */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
@@ -15,7 +19,7 @@ export function notApplied(): AppError {
   });
 }
 
-/** Has the code of `cause`, on which retries and scripts rely. */
+/** The error for an application that is saved but not sent. It keeps the code of `cause`, because retries and scripts rely on that code. */
 export function applicationUnsent(cause: AppError): AppError {
   const isSilent = cause.code === 'SERVICE_UNREACHABLE';
   const retry = say`The app and "vouchsafe run" send it again by themselves, and so does "vouchsafe identity show".`;
@@ -65,7 +69,7 @@ export function delegateEnrolmentLost(): AppError {
   });
 }
 
-/** `cause` says what the enrolment lacks, or why it was not renewed. */
+/** The error for a pseudonym without a valid enrolment in `role`. `cause` says what the enrolment lacks, or why it was not renewed. */
 export function notLive(address: Hex, role: keyof typeof roleWords, cause?: AppError): AppError {
   return new AppError(
     'IDENTITY_NOT_LIVE',

@@ -1,5 +1,7 @@
 /**
- * A person's membership in one network: the application, and the enrolments of the person's pseudonyms.
+ * Manages a person's membership in one network. The person first applies to the network's authorities (the PKG) under a real name.
+ * Once approved, each of the person's pseudonyms gets an *enrolment*: a signed statement with an expiry date, which is recorded on the
+ * chain and must be renewed. A delegate (a home without the recovery phrase) can neither apply nor renew.
  * Invariant: the home lists a pseudonym only after its enrolment is final on the chain.
  */
 
@@ -58,7 +60,7 @@ interface MembershipPorts {
 
 /** Holds what a newcomer has typed, until a majority of the authorities has confirmed the application. */
 const unsentDocument = singleDocument('application-unsent', applicantSchema);
-/** Sending the same details again cannot end these errors. */
+/** The errors for which resending the same application would not help. */
 const finalRefusals: readonly ErrorCode[] = ['PKG_APPLICATION_EXISTS', 'REQUEST_MALFORMED'];
 
 /** Caches when the earliest renewal of `count` pseudonyms is due. An enrolment never gets shorter, so this time is never too late. */
@@ -104,12 +106,18 @@ export class Membership {
     if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
   }
 
-  /** Marks the home as having sealed shares, so that 0.3.0 refuses it too. Call it before the first sealed document is saved. */
+  /**
+   * Marks the home as having sealed shares, so that version 0.3.0 refuses to open it.
+   * Call this before the first document of such a share is saved.
+   */
   async noteSeals(): Promise<void> {
     if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
   }
 
-  /** Makes 0.3.0 refuse the home. Call it before a document with converted or optional columns, or skipped periods, is saved. */
+  /**
+   * Marks the home so that version 0.3.0 refuses to open it.
+   * Call this before saving a feed with converted or optional columns, or with skipped periods, which that version does not know.
+   */
   async noteAdaptedFeeds(): Promise<void> {
     if (!this.#identity.hasAdaptedFeeds) await this.#changeIdentity((identity) => ({ ...identity, hasAdaptedFeeds: true }));
   }
@@ -119,7 +127,7 @@ export class Membership {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
   }
 
-  /** Stores the amount that this delegate keeps when it passes on coins. */
+  /** Stores how many coins this delegate keeps for itself when it pays out its earnings. */
   setWorkingBalance(wei: bigint): Promise<void> {
     return this.#changeIdentity((identity) => {
       assert(identity.phrase === null, 'only a delegate has a working balance');
@@ -143,7 +151,7 @@ export class Membership {
       onSaved?.();
       return this.#send(person).catch(async (error: unknown) => {
         if (!isAppError(error) || !finalRefusals.includes(error.code)) throw this.#noteUnsent(error);
-        // The authorities may have got the earlier details, although their answer was lost.
+        // Go back to the earlier details, because the authorities may have received them although their answer was lost.
         await (earlier === undefined ? documents.remove(unsentDocument) : documents.save(unsentDocument, earlier));
         throw error;
       });
@@ -179,7 +187,7 @@ export class Membership {
     }
   }
 
-  /** Stores the error for the screens, and returns it with the note that the application is saved. */
+  /** Stores the error in `problem` for display, and returns it with a note that the application is saved. */
   #noteUnsent(error: unknown): unknown {
     if (!isAppError(error) || this.#identity.applicationId !== null) return error;
     this.problem = { error: applicationUnsent(error), atMs: this.#ports.clock.nowMs() };
@@ -212,7 +220,10 @@ export class Membership {
     return this.#enrolling(async () => this.#renew((await this.terms()).filter(({ index }) => indices.includes(index))));
   }
 
-  /** Returns the application's id. It first sends a saved application, or takes over the one that a restored home lacks. */
+  /**
+   * Returns the application's id.
+   * If the home has none yet, this first sends a saved application, or fetches the existing one after a restore.
+   */
   async ownApplication(): Promise<Hex> {
     if (this.#identity.applicationId === null) await this.#applying(() => this.#sendUnsent());
     const { phrase, applicationId, pseudonyms } = this.#identity;
@@ -285,11 +296,14 @@ export class Membership {
       if (pseudonym.index === 0) this.problem = undefined;
     }
 
-    // This stores the time of the first renewal, so that work without a network need not ask for it.
+    // `due` caches the time of the first renewal, so that later offline work need not ask the chain for it.
     await this.due();
   }
 
-  /** The first pseudonym could not pay its fee. Returns its address, and that of each other one with no more coins. */
+  /**
+   * Returns the addresses that need coins after the first of `pseudonyms` could not pay its fee: that one, and all others whose balance is
+   * no higher.
+   */
   async #unfundedAddresses(pseudonyms: readonly PseudonymKeys[]): Promise<Hex[]> {
     const addresses = pseudonyms.map(({ account }) => account.address);
     const coins = (await this.#ports.balances(addresses)).map((held) => held.coins);
@@ -325,7 +339,7 @@ export class Membership {
     const nowSeconds = Math.max(clock.nowMs() / 1000, this.#ports.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
     const next = await documents.load(nextDocument).catch((error: unknown) => {
-      // The chain has the same dates, and the document is written again below.
+      // A damaged cache does no harm: the chain has the same dates, and the document is written again below.
       if (!isDamage(error)) throw error;
     });
     if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
@@ -334,7 +348,7 @@ export class Membership {
     const terms = await this.terms();
     const live = terms.filter(({ isRevoked }) => !isRevoked);
     const seconds = Math.min(secondsMax, ...live.map(timeOf));
-    // A lagging node may not know the newest pseudonym yet.
+    // Cache the time only if all pseudonyms were found, because a lagging node may not know the newest one yet.
     if (terms.length === count && (next?.count !== count || next.seconds !== seconds))
       await ifWritable(() => documents.save(nextDocument, { version: 1, count, seconds }));
     return live.filter((term) => nowSeconds >= timeOf(term));

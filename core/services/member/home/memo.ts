@@ -1,4 +1,7 @@
-/** Caches what a list computes from an open home, until one of its inputs changes. A failed computation is not cached. */
+/**
+ * Small in-memory caches for values that are expensive to compute, such as the rows of a list. Each open home has its own entries.
+ * A failed computation is not cached, so the next call tries again.
+ */
 import type { LocalHome, ReadingHome } from './ports.ts';
 
 /** Creates a cache for one value of each open home. Inputs are compared by identity, and arrays by their items. */
@@ -42,7 +45,10 @@ interface Revisions {
 }
 const revisions = new WeakMap<LocalHome, Revisions>();
 
-/** Returns inputs for a value that is computed from the index. Read the index first, because only a read makes it catch up. */
+/**
+ * Returns the change counters, for use as inputs of a `memoized` value that depends on the chain index.
+ * Read the index first, because only a read brings it up to date.
+ */
 export function revisionsOf(participant: ReadingHome): Readonly<Revisions> {
   const known = revisions.get(participant);
   if (known !== undefined) return known;

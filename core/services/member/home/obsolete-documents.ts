@@ -1,9 +1,14 @@
-/** Removes the documents that released versions have left in a home, and that nothing reads. */
+/**
+ * Cleans up a member's home after an update, by deleting the documents that earlier releases wrote and that the current code does not read.
+ */
 import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { type Documents, documentFamily, idsIn } from '../../../sharing/documents.ts';
 
-/** The user's consent to an overlap. It may predate its offer or a restore of the network, so it must not count for any draft (L5). */
+/**
+ * Earlier releases stored here that the owner agreed to an offer although its readings overlap other data.
+ * Such a consent may be older than the offer or than a restore of the network, so it must not count for any draft offer (rule L5).
+ */
 export const overlapAcceptedDocument = documentFamily('overlap-accepted-', z.unknown());
 
 export function removeObsoleteDocuments(documents: Documents): Promise<void> {

@@ -1,4 +1,8 @@
-/** Creates and opens a person's home. It checks the network file's signer and public parameters before anything is encrypted or paid. */
+/**
+ * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as a `Participant`.
+ * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
+ * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
+ */
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -127,7 +131,10 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
   return participant;
 }
 
-/** Decoding checks that the parameters are in their groups. That is slow, and a command that only reads never uses them. */
+/**
+ * Returns parameters that are decoded on first use.
+ * Decoding is slow because it checks their group membership, and a command that only reads never needs them.
+ */
 function decodedOnUse(engine: PairingEngine, encoded: Uint8Array): PublicParameters {
   const decoded = once(() => decodePublicParameters(engine, encoded));
   return {

@@ -1,7 +1,8 @@
 /**
- * A person's open home on one network. The command line and the app both use this class.
- * It provides the person's identity, the person's keys, and the clients that the workflows need.
- * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
+ * A member's open home: the central object through which the app and the command line act on one network. It holds the member's identity,
+ * keys and stored documents. It also wires up the clients for the chain, the storage nodes (proxies) and the authorities (PKG), the prover,
+ * and the outbox, which stores each signed transaction before sending it.
+ * Invariant: the recovery phrase and the keys derived from it stay in this process and in the encrypted home.
  */
 
 import { join } from 'node:path';
@@ -116,7 +117,7 @@ export class Participant {
   readonly documents: Documents;
   /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
-  /** Holds the home's tokens for a closed network. Every provider of the home needs it. */
+  /** Holds the access tokens for a closed network, whose chain is not public. Every connection of this home to the chain needs it. */
   readonly access = new ChainAccess(() => readerKeys(this, keySigner(applicantKey(this.#seed))));
   readonly memory: ChainMemory;
   readonly chain: ChainReader;
@@ -252,7 +253,7 @@ export class Participant {
     return this.pseudonyms.length > 0 || this.index.isEnrolled(address);
   }
 
-  /** Stores a file that the caller has verified. The home must be reopened afterwards. */
+  /** Stores a network file that the caller has verified. The home must be reopened afterwards. */
   async replaceNetworkFile(text: string): Promise<void> {
     await pinNetworkFiles(this.documents, [(await readHome(this.#store)).text, text]);
     await writeFileAtomically(join(this.home, networkFileName), utf8(text));
@@ -322,7 +323,11 @@ export class Participant {
     return { applicationId, roles };
   }
 
-  /** Moves deliveries into the home's archive. Older programs refuse the home before the first file moves. @throws AppError `DISK_*` */
+  /**
+   * Moves a subscriber's finished deliveries into the home's archive.
+   * The home is marked first, so that older programs, which would miss them, refuse to open it.
+   * @throws AppError `DISK_*`
+   */
   async archive(deliveries: readonly FinishedDelivery[]): Promise<void> {
     await archiveOf(this.home).create();
     await this.membership.noteArchive();
@@ -363,7 +368,7 @@ export class Participant {
     return phrase;
   }
 
-  /** Set if this home is a delegate. */
+  /** Set if this home is a delegate: it works for a member with one pseudonym, and lacks the recovery phrase. */
   get delegate(): Omit<Delegation, 'seed'> | undefined {
     const { delegate } = this.membership.identity;
     if (delegate === undefined) return undefined;
@@ -408,7 +413,9 @@ export class Participant {
     return payments.at(-1) as FinalTransaction;
   }
 
-  /** Returns an account's balance on each market, newest first. That of version 1 may still hold a balance from before the upgrade. */
+  /**
+   * Returns an account's balance on each market, newest first. The market of version 1 may still hold a balance from before the upgrade.
+   */
   async #credits(account: Hex): Promise<readonly { contract: 'tradeMarket' | 'sharingMarket'; address?: Hex; wei: bigint }[]> {
     const credits = [];
     for (const { address } of this.network.markets.toReversed())

@@ -1,6 +1,8 @@
 /**
- * Lets a home skip its feeds' many datasets unread: the name of a period's document ends with the start of its dataset's id.
- * The ending is only a shortcut: periods of earlier releases lack it, and `ofFeed` marks their datasets.
+ * Separates an owner's ordinary datasets from those of its feeds, without reading any document. A feed creates one dataset for each period,
+ * such as an hour, so a home can have thousands. The name of each period's document therefore ends with the first digits of its dataset's
+ * id, and comparing the two lists of names is enough.
+ * This is only a shortcut. Periods of earlier releases lack the suffix, so callers must still check a dataset's `ofFeed`.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
@@ -20,7 +22,7 @@ export function periodId(listingId: Hex, period: number, datasetId: Hex | null):
 /** Caches the result for each list of datasets, with the list of periods from which it was computed. */
 const results = new WeakMap<readonly string[], { readonly periods: readonly string[]; readonly others: readonly string[] }>();
 
-/** Lists the documents of the datasets that no period names. Returns the same array until a dataset or a period changes. */
+/** Lists the names of the dataset documents that no period's name refers to. Returns the same array until a dataset or a period changes. */
 export async function otherDatasetDocuments(documents: Documents): Promise<readonly string[]> {
   const periods = await documents.list(PREFIX);
   const datasets = await documents.list(DATASET_PREFIX);

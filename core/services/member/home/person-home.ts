@@ -1,6 +1,7 @@
 /**
- * Reads a person's home without loading the modules for the chain, the services and the proofs.
- * Where possible, use this module instead of participant-home.ts, which takes ten times as long to load.
+ * Reads and initializes the two basic parts of a member's home: its identity document, which has the recovery phrase and the pseudonyms,
+ * and the signed network file, which lists the network's services. This module loads nothing for the chain, the services or the proofs.
+ * Where possible, use it instead of participant-home.ts, which takes ten times as long to load.
  */
 
 import { join } from 'node:path';
@@ -29,7 +30,10 @@ const holderSchema = z.strictObject({
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
-  /** An older program would ignore who needs approval. It cannot read an identity with this field, so it refuses the home. */
+  /**
+   * Set once the home has shares. An older program would ignore which buyers need the owner's approval.
+   * It cannot parse an identity with this field, so it refuses to open the home.
+   */
   hasShares: z.literal(true).exactOptional(),
   /** Version 0.3.0 would sell and buy sealed data as if it had no seal, so this field makes it refuse the home. */
   hasSeals: z.literal(true).exactOptional(),
@@ -40,7 +44,7 @@ const holderSchema = z.strictObject({
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });
-/** A home holds either a member's recovery phrase or a delegate's seed. */
+/** A home holds either a member's recovery phrase, or the seed of a delegate, which works for a member with only one pseudonym. */
 const identitySchema = z.union([
   holderSchema.extend({ phrase: z.string(), delegate: z.never().exactOptional() }),
   holderSchema.extend({ phrase: z.null(), delegate: delegationSchema }),
@@ -66,7 +70,10 @@ export async function initializeHome(store: HomeStore, networkFile: string, iden
   await homeDocuments(store).save(identityDocument, identity);
 }
 
-/** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
+/**
+ * Loads the identity and the network file, and checks that file's signer.
+ * @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER`
+ */
 export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {

@@ -1,13 +1,16 @@
-/** The parts of an open home. A function asks for the smallest that it needs, so its type shows whether it can fail offline or pay. */
+/**
+ * Three narrower views of `Participant`, the class that represents a member's open home. A function takes the smallest view that it needs.
+ * Its signature then shows whether it works offline, reads the chain, or can spend money.
+ */
 import type { Participant } from './participant.ts';
 
 type Storage = 'home' | 'documents' | 'record' | 'records' | 'tables' | 'folders' | 'receivedFolder';
 
-/** Works without a network. */
+/** The home's files and keys. A function that takes this works without a network. */
 export type LocalHome = Pick<Participant, Storage | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;
 
-/** Also reads the chain. */
+/** Adds read access to the chain, which can fail while offline. */
 export type ReadingHome = LocalHome & Pick<Participant, 'index' | 'chain' | 'trade'>;
 
-/** Also proves, pays and calls services. It has neither the recovery phrase nor the membership. */
+/** Adds proving, sending transactions and calling services. It exposes neither the recovery phrase nor the membership. */
 export type TradingHome = ReadingHome & Pick<Participant, 'engine' | 'parameters' | 'prover' | 'checkKeys' | 'outbox' | 'pkg' | 'proxies'>;

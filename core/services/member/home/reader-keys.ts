@@ -1,4 +1,8 @@
-/** Chooses the keys with which a home asks a node for a token (docs/spec/chain-access.md). */
+/**
+ * Chooses how a home identifies itself on a closed network, whose chain can be read only with an access token. A node issues the token for
+ * a signed request. A member signs with its first pseudonym, and a newcomer who is not enrolled yet signs with the key of its application
+ * (docs/spec/chain-access.md).
+ */
 import { pseudonymSigner, type RequestSigner } from '../../../adapters/http/request-signature.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
@@ -12,8 +16,8 @@ interface Reader {
 }
 
 /**
- * No pseudonym but the first signs, so these requests link none to another.
- * Nothing here may read the chain, because that read would wait for this token.
+ * Yields the keys to try, in order. Only the first pseudonym ever signs, so these requests do not link a member's pseudonyms to each other.
+ * Nothing here may read the chain, because that read would wait for this very token.
  */
 export async function* readerKeys({ membership, pkg, keysOf }: Reader, applicant: RequestSigner): AsyncGenerator<RequestSigner> {
   const { phrase, pseudonyms, applicationId } = membership.identity;
@@ -22,10 +26,11 @@ export async function* readerKeys({ membership, pkg, keysOf }: Reader, applicant
   yield pseudonymSigner(keysOf(0));
   if (isNewcomer || phrase === null) return;
 
-  // A restored network may have lost the application too. Asking for its status sends it again.
+  // The pseudonym was refused, as happens if the network was restored from a backup.
+  // The application may be lost too, and asking for its status sends it again.
   if (applicationId !== null)
     await pkg.admission(applicationId).catch((error: unknown) => {
-      // The node's answer to the applicant is the one that the user needs.
+      // Ignore this error, because the node's answer to the next key is more useful to the user.
       if (!isAppError(error)) throw error;
     });
   yield applicant;

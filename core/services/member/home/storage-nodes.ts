@@ -1,4 +1,7 @@
-/** Connects a member to the proxies that store the catalogue and the terms of use. */
+/**
+ * Connects a member to the storage nodes (called proxies in the code) that keep the catalogue of datasets and the texts of terms of use.
+ * Every node holds its own copy. A change is sent to all of them, and succeeds once a quorum has accepted it.
+ */
 
 import type { AppError } from '../../../base/app-error.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -12,7 +15,7 @@ import { tradeTools } from './trade-tools.ts';
 
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
-  /** Proxies of older markets. They may have entries that the current ones lack, but a reading succeeds without them. */
+  /** The proxies of older markets. They may have entries that the current proxies lack, but a read succeeds without them. */
   readonly retired?: readonly CatalogueProxy[];
   /** The number of proxies that must accept each change to the catalogue. */
   readonly quorum: number;

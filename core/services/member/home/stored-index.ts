@@ -1,4 +1,7 @@
-/** Reads the stored index while the chain is unreachable (docs/spec/chain-index.md#offline). */
+/**
+ * Lets lists and exports work offline. Each home keeps a local index of the chain, which a read normally brings up to date first.
+ * If the chain is unreachable, these helpers fall back to the index as it was last stored (docs/spec/chain-index.md#offline).
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import type { ReadingHome } from './ports.ts';
 
@@ -13,8 +16,9 @@ export async function orStoredIndex<Value>({ index }: ReadingHome, read: () => P
 }
 
 /**
- * Reads for a statement or an export, which waits for a slow chain even in a window.
- * If the chain is unreachable, `read` runs on the stored index and gets that index's time, which its result must state.
+ * Runs `read` for a statement or an export, which should be current, and so waits for a slow chain even in the app.
+ * If the chain is unreachable, `read` runs on the stored index.
+ * It then gets that index's time as `asOfMs`, and must state it in its result.
  * @throws AppError `CHAIN_UNREACHABLE` if the home has no index
  */
 export function readWithAge<Value>(home: ReadingHome, read: (asOfMs: number | undefined) => Promise<Value>): Promise<Value> {
@@ -24,6 +28,6 @@ export function readWithAge<Value>(home: ReadingHome, read: (asOfMs: number | un
     const asOfMs = trouble === null || checkedAtMs === null ? undefined : checkedAtMs;
     return index.reading(() => read(asOfMs), { orOld: true });
   };
-  // Once the chain is known to be away, the user need not wait for another timeout.
+  // If the chain is already known to be unreachable, do not make the user wait for another timeout.
   return index.reading(work, { orOld: index.status().trouble === 'offline' });
 }

@@ -1,4 +1,8 @@
-/** Builds the dependencies of the version 2 workflows from an open home. */
+/**
+ * Builds `TradeTools`, the dependencies that the request, offer and purchase workflows need, from a member's open home.
+ * A network can have several market contracts, each with its own storage nodes and proving keys.
+ * The tools are bound to one of them, so the workflows need not know about the others.
+ */
 
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,4 +1,8 @@
-/** What a member's program gets from outside. The app passes its worker processes, and the simulator its clock and faults. */
+/**
+ * Defines `World`, everything that a member's program takes from its environment: the clock, randomness, network clients, and workers for
+ * heavy tasks. Each part can be replaced.
+ * The desktop app supplies its worker processes, and the test simulator supplies its own clock and injects faults.
+ */
 import { type ConnectOptions, providerOf } from '../../../adapters/chain/connect.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { type FolderKeys, settleFolders } from '../../../adapters/datasets/home-folders.ts';
@@ -44,7 +48,7 @@ export interface World extends Workers {
   authorities(network: Network, panel: Panel): PanelClient;
 }
 
-/** Fills in what `given` lacks with this machine's clock, network and processor. */
+/** Completes `given` with the defaults: the system's clock, real network clients, and local workers. */
 export function completeWorld(given: Partial<World> = {}): World {
   const { clock = systemClock } = given;
   return {

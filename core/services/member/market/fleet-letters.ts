@@ -1,4 +1,8 @@
-/** What a maker and its customers have in common: their pseudonym, their sent letter, and the words for a refusal. */
+/**
+ * Definitions for both sides of a fleet invitation, with which a machine maker asks a customer to send its machines' readings.
+ * The two programs exchange status messages, called letters, through a mailbox at the storage nodes.
+ * This file says which pseudonym and mailbox they use, how they remember their last letter, and how the refusal of a machine is worded.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -8,12 +12,14 @@ import type { Mailbox } from '../../../sharing/mailboxes/letter.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import type { Participant } from '../home/participant.ts';
 
-/** Both sides use their first pseudonym, which is a delegate's only one. */
+/** Both sides use their first pseudonym, because a delegate (a member's home on an unattended computer) has no other. */
 export const FLEET_PSEUDONYM = 0;
 
 export const mailboxOf = ({ maker, key }: InvitationKey): Mailbox => ({ opener: maker, secret: key });
 
-/** The last letter that enough nodes have taken. `digest` tells whether the state has changed since. */
+/**
+ * The last letter that enough storage nodes have accepted. `digest` is the hash of its content, which shows whether a new letter is needed.
+ */
 export const sentSchema = z.strictObject({ serial: z.int(), digest: z.string() }).nullable();
 
 export const digestOf = (content: object): string => hash('sha256', JSON.stringify(content));
@@ -23,7 +29,7 @@ export async function hasRole({ chain, applied, keysOf }: Participant, role: num
   return ((entity?.roles ?? applied.roles) & role) !== 0;
 }
 
-/** Both sides read the same sentence. */
+/** Why a machine cannot join the fleet. The maker and the customer see the same sentence. */
 export const refusalTexts: Readonly<Record<RefusalCause, Sentence>> = {
   limit: say`The invitation allows no more machines. The maker can raise the limit, or remove a machine.`,
   removed: say`The maker has removed this machine. Only the maker can admit it again.`,

@@ -1,6 +1,9 @@
 /**
- * Sends and reads the letters of a mailbox at the storage nodes (docs/spec/mailboxes.md). It stores nothing in the home.
- * Nodes can withhold letters, and so show an older one. A caller must therefore remember the newest serial of each author.
+ * Sends and reads signed messages, called letters, through a mailbox at the storage nodes (docs/spec/mailboxes.md).
+ * One member, the *opener*, creates the mailbox and decides which *guests* may write.
+ * Each author has one letter there, and replaces it with one that has a higher serial number.
+ * This file stores nothing in the home.
+ * Nodes can withhold a letter and show an older one, so the caller must remember each author's newest serial.
  */
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
@@ -28,16 +31,19 @@ import { cachingVerifier, readFromQuorum } from './catalogue/read-entries.ts';
 export interface MailboxContents {
   /** The newest letter of the opener and of each admitted guest. Empty if no node has the mailbox. */
   readonly letters: readonly Letter[];
-  /** Pass it to {@link changedMailboxes}. */
+  /** A fingerprint of these letters, with which {@link changedMailboxes} detects a later change. */
   readonly state: Hex;
   /** Whether enough nodes have the reader's own newest letter. If not, send it again. */
   readonly isStored: boolean;
 }
 
 export interface SendOptions {
-  /** Only for the opener. Without it, the rules at the nodes stay. */
+  /** Who may write to the mailbox. Only the opener can set this. If it is omitted, the current rules stay. */
   readonly rules?: MailboxRules | undefined;
-  /** The `opening` of any earlier letter of the mailbox. With it, a guest can write while the nodes lack the mailbox. */
+  /**
+   * The opener's signature that created the mailbox, taken from any earlier letter.
+   * With it, a guest can write even if the nodes have lost the mailbox.
+   */
   readonly opening?: Hex | undefined;
   /** The serial of the author's last letter, which the nodes may have lost. */
   readonly sentSerial?: number | undefined;
@@ -48,7 +54,8 @@ export function mailboxId(opener: Hex, secret: Hex): Hex {
 }
 
 /**
- * Reads and verifies a mailbox. An own letter below `sentSerial` does not count as stored, because a restored node has such a one.
+ * Reads a mailbox and verifies its letters.
+ * The reader's own letter does not count as stored if it is older than `sentSerial`, as at a node that was restored from a backup.
  * @throws AppError `MAILBOX_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
 export async function readLetters(
@@ -90,7 +97,8 @@ export async function sendLetter(
   const opening = isOpener ? signOpening(account, sources.place, mailbox.secret) : (letters[0]?.opening ?? options.opening);
   if (opening === undefined) throw unknownMailbox();
   const storedSerial = letters.find(({ author }) => author === account.address)?.serial ?? 0;
-  // If both the home and the nodes have forgotten a serial that a reader has seen, only the clock is above it.
+  // The serial is at least the current time.
+  // It then exceeds what readers have seen, even if both the home and the nodes have forgotten the last serial.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), storedSerial + 1, (options.sentSerial ?? 0) + 1);
   const rules = isOpener ? (options.rules ?? rulesIn(letters)) : null;
   const letter = signLetter(account, sources.place, mailbox, { opening, serial, rules, box: toHex(box) });
@@ -121,7 +129,10 @@ export async function changedMailboxes(
   });
 }
 
-/** Fewer than t nodes lie. While t others answer, they can neither hide a change nor cause needless work. */
+/**
+ * Whether the nodes that answered confirm what the caller expects. Fewer than `threshold` nodes are assumed to lie.
+ * As long as `threshold` others answer, the liars can neither hide a change nor cause needless work.
+ */
 function isConfirmed({ quorum }: CatalogueSources, agreements: readonly boolean[]): boolean {
   const threshold = (quorum + 1) / 2;
   const differing = agreements.filter((agrees) => !agrees).length;

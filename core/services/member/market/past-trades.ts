@@ -1,4 +1,7 @@
-/** Counts the outcomes of earlier offers, from public data on the chain. */
+/**
+ * Computes an owner's track record, which a buyer sees next to an offer: how many of its sales were paid, by how many buyers, and how many
+ * were found faulty. The counts come from public data on the chain.
+ */
 import type { Hex } from '../../../base/bytes.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { confirmedNames } from '../membership/names/directory.ts';
@@ -11,7 +14,7 @@ interface PastTrades {
   readonly atFault: number;
 }
 
-/** Counts the outcomes of the offers of a pseudonym, and of all others with its confirmed name, such as a company's delegates. */
+/** Counts the ended sales of a pseudonym. If it has a confirmed company name, all pseudonyms with that name are counted together. */
 export async function pastTrades(participant: TradingHome, owner: Hex): Promise<PastTrades> {
   const names = await confirmedNames(participant);
   const company = names.find(({ address }) => address === owner)?.name;

@@ -1,4 +1,8 @@
-/** Asks storage nodes and judges which rules they support, so the user learns which of them need an update. */
+/**
+ * Finds out whether the network's services are new enough for a feature, such as previews or sealed shares.
+ * Each storage node and each judge (an authority that decides disputed sales) lists the features that it supports, as named *rules*.
+ * The result tells the user which services need an update, and which did not answer.
+ */
 
 import type { PanelClient } from '../../../adapters/http/clients/panel.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
@@ -11,7 +15,7 @@ import { tradeTools } from '../home/trade-tools.ts';
 /** Shorter than the time after which a connection warns of a slow service. */
 const RESPONSE_TIMEOUT_MS = 4000;
 
-/** Which of some services know a set of rules. */
+/** Services, grouped by whether they support a set of rules. Those in `knowing` support all of them. */
 interface RuleSupport<Name> {
   readonly knowing: Name[];
   /** These services need an update. */
@@ -25,7 +29,7 @@ interface Service {
   giveUpIfSilent?(signal: AbortSignal): void;
 }
 
-/** Groups services by whether they know `rules`. Stops waiting for silent ones once `needed` do. */
+/** Asks each service whether it supports `rules`. Once `needed` services do, it stops waiting for unresponsive ones. */
 async function ruleSupportOf<Name>(
   rules: readonly string[],
   services: readonly (readonly [Name, Service])[],
@@ -51,7 +55,7 @@ async function ruleSupportOf<Name>(
   return { knowing: named('knowing'), outdated: named('outdated'), silent: named('silent') };
 }
 
-/** Names the storage nodes of a market by their numbers, which start at 1. The default is the newest market. */
+/** Asks the storage nodes of a market, by default the newest. The result identifies them by their numbers, which start at 1. */
 export function nodesKnowing(participant: TradingHome, rules: readonly string[], market?: Hex): Promise<RuleSupport<number>> {
   const { proxies, place } = tradeTools(participant, {}, market);
   const nodes = proxies(participant.keysOf(0)).map((node, position) => [position + 1, node] as const);
@@ -59,8 +63,8 @@ export function nodesKnowing(participant: TradingHome, rules: readonly string[],
 }
 
 /**
- * Names the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale.
- * `needsUpdate` says that they could not even with the silent ones.
+ * Asks the judges of a market, and identifies them by their companies. `isMajority` says whether enough judges support the rules to decide
+ * a sale. `needsUpdate` says that there would be too few even if all silent judges did.
  */
 export async function judgesKnowing(
   authorities: PanelClient,

@@ -1,4 +1,7 @@
-/** The jobs and the background work of a member's program. A command that only reads never loads this module. */
+/**
+ * Starts the background work of a member's program, such as watching the chain and renewing the membership. It also starts the agenda,
+ * which runs long jobs like offers and purchases, and resumes them after a restart. A command that only reads never loads this module.
+ */
 
 import { ClockWatch } from '../../../adapters/system/clock-watch.ts';
 import { say } from '../../../base/sentence.ts';

@@ -1,4 +1,8 @@
-/** Polls the chain for a member's program, and starts the work that a new block or a returning network makes due. */
+/**
+ * Polls the chain in the background of a member's program, and wakes the work that a new block concerns. That is mainly the agenda, the
+ * queue of jobs such as offers and purchases. When the network comes back after an outage, this file also retries failed tasks, and resends
+ * the signed transactions that wait in the outbox.
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import type { Topic } from '../../../operations/shapes.ts';
 import type { ChainChanges } from '../../../sharing/chain-index.ts';
@@ -12,10 +16,15 @@ import { unfinishedJobs } from './unfinished-jobs.ts';
 /** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
 const POLL_MS = { busy: 2000, quiet: 10_000 };
 
-/** A transaction that is pending for this long may belong to a step that was cancelled or has failed. */
+/**
+ * A transaction that has been pending for this long is sent again, because the step that sent it may have been cancelled or have failed.
+ */
 const RESEND_MS = 60_000;
 
-/** Returns the task that polls. A block that does not concern the member causes no call to the chain besides that poll. */
+/**
+ * Starts the task that polls the chain, and returns it.
+ * A block that does not concern the member causes no call to the chain besides that poll.
+ */
 export function watchChain(member: Member): Task {
   const { participant, agenda, scheduler, host, changed, closing } = member;
   const { index, clock } = participant;
@@ -30,7 +39,7 @@ export function watchChain(member: Member): Task {
   for (const task of Object.values(tasks)) task.resume();
   const pauseMs = () => (agenda.hasWork ? POLL_MS.busy : POLL_MS.quiet);
   let isOnline: boolean | undefined;
-  /** When the outbox was last empty, being sent, or woken. */
+  /** The last time at which the outbox needed no resend, because it was empty, or its task was busy or had just been woken. */
   let outboxFineMs = clock.nowMs();
 
   function setOnline(value: boolean): void {
@@ -74,7 +83,8 @@ export function watchChain(member: Member): Task {
     }
     if (isOnline && changes.events.length > 0) tasks.notices.wake();
 
-    // Several authorities approve a network file on the chain. A single one can just sign it, and asking that one needs no chain call.
+    // With several authorities, a new network file is approved on the chain, so an event announces it.
+    // A single authority can just sign a new file, so we ask it from time to time, which needs no call to the chain.
     if (changes.authorities) tasks.network.wake();
     else if ((participant.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
   });

@@ -1,4 +1,8 @@
-/** Holds a member's program for one command. It has no background work, so it reconciles between the command's calls. */
+/**
+ * Opens a member's program for a single command of the command line, and closes it afterwards.
+ * If the network was restored from a backup, the chain has lost its newest blocks, and the home must be reconciled with it.
+ * A command has no background tasks, so this file runs the reconciliation before and between the command's calls.
+ */
 
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { english } from '../../../base/sentence.ts';
@@ -9,7 +13,9 @@ import { storedReport } from '../recovery/reconciliation/report.ts';
 import type { Call, MemberHost } from '../work/member.ts';
 import { type MemberProgram, openProgram, prepareForCommand } from './program.ts';
 
-/** A newer network file and the stepping back each need one reopening. */
+/**
+ * The program may have to be reopened twice: once for a newer network file, and once to reset the home's documents to the restored chain.
+ */
 const ROUNDS_MAX = 3;
 
 interface CommandOutput {
@@ -36,7 +42,7 @@ export async function withCommandProgram<Result>(
   let program: MemberProgram = await open();
   const hasLoss = () => program.member.participant.memory.loss !== null;
 
-  /** Takes the home through a restore of the network, if there was one, and reopens the program when it asks for that. */
+  /** Reconciles the home if the network was restored from a backup, and reopens the program whenever it asks for that. */
   async function reconcile(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX && (round === 0 || isReplaced); round++) {
       if (isReplaced) {
@@ -53,7 +59,7 @@ export async function withCommandProgram<Result>(
     }
   }
 
-  /** A call passes this gate to get the program. A reconciliation holds it shut. */
+  /** Every call starts through this queue, so no call can start while a reconciliation occupies it. */
   const gate = createQueue();
   const calls = createQueue(Number.POSITIVE_INFINITY);
   const call: Call = async (name, request, caller) => {
@@ -63,7 +69,7 @@ export async function withCommandProgram<Result>(
     const isQuery = operations[name].kind === 'query';
     if (hasLoss() === hadLoss && (isQuery || !isReplaced)) return response;
     await gate(() => calls.idle().then(reconcile));
-    // An action may have done a part of its work, so only the user repeats it.
+    // A query is repeated on the reconciled home. An action may already have done part of its work, so only the user may repeat it.
     return isQuery ? call(name, request, caller) : response;
   };
 

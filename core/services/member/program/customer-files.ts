@@ -1,4 +1,9 @@
-/** Invites a fleet's customers into a folder, for the command line and the app. Safe to repeat: a file that still works stays as it is. */
+/**
+ * Writes one invitation file for each customer of a machine maker into a folder.
+ * The file invites the customer to send its machines' readings to the maker's fleet, a table of many similar machines.
+ * If the maker runs the network, the file can include an admission, which approves the customer's membership in advance.
+ * The command line and the app both use this code. It is safe to repeat, because a file that still works stays unchanged.
+ */
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Invitee } from '../../../adapters/import/invitee-list.ts';
@@ -18,7 +23,7 @@ import type { Call } from '../work/member.ts';
 
 type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
 
-/** The admissions of a maker who runs the network. */
+/** Issues and withdraws admissions at the maker's own node. */
 export interface NodeAdmissions {
   admit(order: AdmissionOrder): Promise<Admission>;
   /** Whether this admission is open or used. */
@@ -42,14 +47,14 @@ interface Inviting {
   readonly node: NodeAdmissions | null;
   /** Whether new files get an admission from `node`. */
   readonly admits: boolean;
-  /** What holds for every customer. */
+  /** The settings that are the same for every customer. */
   readonly request: Omit<RequestOf<'customer.invite'>, 'customer'>;
   readonly folder: string;
   readonly from: string | undefined;
   readonly days?: number | undefined;
 }
 
-/** A withdrawn invitation has no file. */
+/** A customer with the path of its invitation file. The path is null if the invitation was withdrawn. */
 export type InvitedCustomer = CustomerView & { readonly path: string | null; readonly isNew: boolean };
 
 /** Yields each customer once its file is written. `isReissued` says that an earlier file has become void. */
@@ -79,7 +84,10 @@ async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins
   return { ...(await call('customer.save', { name: request.name, customer: view.customer, path, from, admission })), isNew: true };
 }
 
-/** Returns this customer's file for this fleet, or the first free name. It never chooses another file, also if only the case differs. */
+/**
+ * Returns the existing invitation file of this customer and fleet, or else the first free file name.
+ * It never chooses the name of an unrelated file, even if that name differs in case.
+ */
 async function chooseFile(
   { folder, request }: Inviting,
   { customer, code }: CustomerView,

@@ -1,4 +1,7 @@
-/** Runs the agenda's jobs: it chooses the workflow for each kind, and says whether the job is done or waits. */
+/**
+ * Runs the jobs of the agenda, the stored queue of a member's long-running work. A job publishes a dataset or a request, advances an offer
+ * or a purchase, or deletes a dataset. This file calls the workflow for each kind of job, and reports whether the job is done or must wait.
+ */
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -39,18 +42,20 @@ export async function resumeJob(member: Member, job: Job, caller: Attendant): Pr
 
 /** Whether a job that has failed can never succeed, and has no money locked. */
 async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
-  // A listing removes an offer that has ended or that it takes back. Another task may have added the offer's job meanwhile.
+  // A listing deletes its offers when they have ended or are withdrawn.
+  // Another task may have added a job for such an offer in the meantime.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
   const state = kind === 'purchase' ? (await loadPurchase(participant, id))?.state : undefined;
   if (state !== 'found' && state !== 'bought') return false;
-  // The file and key of a paid purchase are given out only for a time. Afterwards, the views show that its data is missing.
+  // Storage nodes serve the file and key of a paid purchase only for a limited time.
+  // After that the job is useless, and the views show that the data is missing.
   const offer = await participant.trade.offer(BigInt(id));
   return offer?.state === 'paid' && !isServed(offer, await participant.trade.blockSeconds());
 }
 
 async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
   const { kind, id, decided } = job;
-  // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
+  // A deletion skips the renewal below. It needs no valid enrolment, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
 
   await renewFirst(member, caller.signal);
@@ -60,7 +65,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
-    // A draft of version 1 has no such document. It is published only when the user asks.
+    // A draft from version 1 of the market has no request document. It is published only when the user asks.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
     watch.begin('prove');
     await publishRequest(participant, id as Hex, watch);
@@ -103,7 +108,8 @@ async function recordFirst({ participant, agenda }: Member, datasetId: Hex, call
   if (await isReady()) return;
   const name = { kind: 'dataset', id: datasetId } as const;
   await agenda.attend(name, caller).finally(async () => {
-    // A cancelled offer pauses this job. No list shows a feed's periods, so the user could not resume it.
+    // Cancelling the offer also pauses the dataset's job.
+    // If the dataset belongs to a feed, no list shows it, so the user could not resume the job. We therefore resume it here.
     if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await requireDataset(participant, datasetId)).ofFeed)
       await agenda.add(name);
   });

@@ -1,6 +1,7 @@
 /**
- * A member's program: it opens a home, handles the table of operations (core/operations), and runs the agenda.
- * The app, the command line and the tests all use this program.
+ * Assembles a member's program from an open home. The program validates and handles every operation of an owner or buyer (see
+ * core/operations). It also runs the agenda, the stored queue of jobs such as offers and purchases. The app, the command line and the tests
+ * all use this program.
  */
 
 import { isAppError } from '../../../base/app-error.ts';
@@ -29,7 +30,7 @@ import { createThrottle } from '../work/throttle.ts';
 import { openRouter } from './router.ts';
 import type { Version2Handlers } from './version-1-overlay.ts';
 
-/** A window's query does not ask the chain if the index is at most this old. */
+/** A query from the app's window does not ask the chain if the local index of the chain is at most this old. */
 const FRESH_MS = 2000;
 
 const background = once(() => import('./background.ts'));
@@ -57,7 +58,8 @@ export async function openProgram(
   const changed = (...topics: Topic[]) => host.notify('changed', { topics });
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
 
-  // This comes first, because every feature caches its documents. After a failure, the home stays offline.
+  // If the network was restored from a backup, reset the home's documents to the restored chain.
+  // This must come first, because every feature caches its documents. If it fails, the home stays offline.
   if (participant.memory.loss?.isPrepared)
     await (await import('../recovery/reconciliation/step-back.ts')).stepBack(participant).catch(fault);
   await removeObsoleteDocuments(participant.documents).catch(fault);
@@ -119,7 +121,10 @@ export async function openProgram(
   };
 }
 
-/** Does what a command does before its first call. The background work does the same for a window. */
+/**
+ * Prints pending warnings and reports the member's pseudonyms, before a command makes its first call.
+ * In the app, the background work does this.
+ */
 export async function prepareForCommand({ participant, host }: Member): Promise<void> {
   const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
   if (hasCeremony && (await (await import('../membership/network/ceremony-contribution.ts')).isDroppedFromKeys(participant)))
@@ -131,7 +136,7 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
 /** These operations send a transaction. The windows reload their data afterwards, even after a failure. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
-/** The handlers of a network that never had version 1. No command calls the other operations of version 1 there. */
+/** Stand-in handlers for a network that never had version 1 of the market. No command calls the other operations of version 1 there. */
 const withoutVersion1: Partial<Handlers> = {
   'version1.owns': () => false,
   'version1.listed': () => ({ version1: false, version2: true }),
@@ -149,7 +154,7 @@ async function handlersOfAllVersions(member: Member, version2: Version2Handlers)
 /** These operations take a dataset's id only as a filter. */
 const filtering: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
 
-/** Fetches the dataset that a request names, if a restore has left it for later. */
+/** Downloads the dataset that a request names, if a restore from the recovery phrase has postponed its download. */
 async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
   const fields = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
   const datasetId = fields.subject?.kind === 'dataset' ? fields.subject.id : fields.datasetId;

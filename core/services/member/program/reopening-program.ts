@@ -1,4 +1,8 @@
-/** Holds a long-running member's program. It reopens the program for a newer network file, while the sources stay connected. */
+/**
+ * Keeps a member's program open in a long-running process.
+ * When a newer network file (the signed list of the network's services) arrives, the program is closed and opened again.
+ * New calls wait during that time, and the sources, which collect readings from machines, stay connected.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { AppError } from '../../../base/app-error.ts';
@@ -30,7 +34,7 @@ export class ReopeningProgram {
   readonly #host: MemberHost;
   readonly #warnings: Member['warnings'];
   readonly #onFailure: (error: unknown) => void;
-  /** A call passes this gate to get the program. A reopening holds the gate shut. */
+  /** Every call starts through this queue, so no call can start while a reopening occupies it. */
   readonly #gate = createQueue();
   readonly #calls = createQueue(Number.POSITIVE_INFINITY);
   readonly #sources = new KeptSources();
@@ -54,7 +58,7 @@ export class ReopeningProgram {
     return result;
   }
 
-  /** Opens the program, in the place of `old`. Does nothing if `old` is replaced already. */
+  /** Opens the program, replacing `old` if it is given. Does nothing if `old` has already been replaced. */
   open(old?: MemberProgram): Promise<void> {
     return this.#gate(async () => (this.#program === old ? this.#reopenAfter(async () => undefined) : undefined));
   }
@@ -70,21 +74,26 @@ export class ReopeningProgram {
     return this.#gate(() => this.#reopenAfter(() => restored(this.#config, options)));
   }
 
-  /** Stops the jobs first, so that they stay on the agenda. `cancelCalls` must then cancel all calls. */
+  /**
+   * Shuts the program down. The background jobs are stopped first, so they stay stored and resume at the next start.
+   * `cancelCalls` must then cancel all running calls.
+   */
   async stop(cancelCalls: () => Promise<void>): Promise<void> {
     this.#isStopping = true;
     const jobs = this.#program?.member.agenda.close();
     await Promise.all([cancelCalls(), this.#sources.close()]);
     const ended = Promise.all([jobs, this.#calls.idle(), this.#gate.idle()]);
     await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
-    // Some steps cannot be cancelled while they wait for a transaction. Without the chain they fail, and the outbox keeps the transaction.
+    // Some steps cannot be cancelled while they wait for a transaction, so we close the connection to the chain to make them fail.
+    // The signed transaction stays stored in the outbox.
     this.#program?.member.participant.index.provider.destroy();
     await this.#close();
   }
 
   async #reopenAfter<Result>(work: () => Promise<Result>): Promise<Result> {
     await this.#calls.idle();
-    // A job may wait for a transaction at nodes that the new file has replaced.
+    // A job may be waiting for a transaction at chain nodes that the new network file has replaced, so we cut the connection after a
+    // timeout.
     const index = this.#program?.member.participant.index;
     const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);
     await this.#close().finally(() => clearTimeout(cutOff));

@@ -1,6 +1,7 @@
 /**
- * Routes each operation to the feature that handles it. A feature is loaded at its first use, so a command loads only what it calls.
- * The types check both directions: each route's feature has all of its handlers, and each operation has a route.
+ * Routes each operation of a member's program, such as `offer.make`, to the feature that handles it.
+ * A feature is loaded at its first use, so a command loads only the code that it calls.
+ * The compiler checks that each feature has all handlers of its routes, and that each operation has a route.
  */
 import { once } from '../../../base/once.ts';
 import { deletionOperations } from '../../../operations/deletions.ts';
@@ -135,9 +136,12 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
     },
     journalOf: async (source: string) => (await sources()).journalOf(source),
 
-    /** Loads every feature, because an update may replace the program's files later, and starts their work. */
+    /**
+     * Loads every feature and starts its background work.
+     * Even features without such work are loaded now, because an update may later replace the program's files.
+     */
     async begin(): Promise<void> {
-      // All are open before any begins, because a source and a listing must know their feeds from the start.
+      // Open all features before starting any, because sources and listings must know their feeds from the start.
       const results = await Promise.allSettled(features.map((get) => get()));
       member.health.begin();
       for (const result of results)

@@ -52,13 +52,19 @@ const freeTexts: typeof noticeTexts = {
   'consumer no-verdict': [say`A delivery failed`, say`Nobody confirmed or checked the data in time.`],
 };
 
-/** Loads the module for orders only if the request may be one. */
+/**
+ * Returns the order in a request, or null if there is none. An order is a request to buy one specific listing.
+ * Its parser is loaded only if the request's description may hold one.
+ */
 async function orderOf({ participant }: Member, requestId: Hex): Promise<Order | null> {
   const words = await participant.trade.requestWords(requestId);
   return words.includes('"for"') ? (await import('../../../sharing/listings/order.ts')).orderIn(words) : null;
 }
 
-/** Orders and subscriptions notify their buyer themselves. Their owner is notified only of a failure, or of a listed dataset's payment. */
+/**
+ * Whether an offer's change needs no notification here. Orders and subscriptions notify their buyer themselves.
+ * Their owner is notified only of a failure, or of the payment for a listed dataset.
+ */
 async function isQuiet(member: Member, { requestId, owner, state }: TradeOffer): Promise<boolean> {
   const order = await orderOf(member, requestId);
   if (order === null) return false;
@@ -80,7 +86,7 @@ export class Notices {
     this.#notify = notify;
   }
 
-  /** Looks at what has changed since the last poll. The first poll sends no notices, because its events may be months old. */
+  /** Sends notices for the changes since the last poll. The first poll sends none, because its events may be months old. */
   poll(member: Member): Promise<void> {
     const { index } = member.participant;
     const changes = this.#changes?.splice(0);

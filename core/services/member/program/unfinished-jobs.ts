@@ -1,4 +1,7 @@
-/** Finds the trades in which money is locked, and the unfinished deletions. The agenda brings them to their end, even if no job is stored for them. */
+/**
+ * Finds the work that a member must not abandon: trades in which money is locked, and unfinished deletions of datasets.
+ * The agenda, the member's queue of background jobs, uses this list to finish that work even if no job is stored for it.
+ */
 
 import { hasDocument } from '../../../sharing/documents.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
@@ -14,7 +17,10 @@ interface TradeKind {
   readonly family: typeof saleDocument | typeof boughtDocument;
   /** The states of a record in which money is locked. */
   readonly locked: readonly string[];
-  /** The next step of this state locks the money. After a crash, only the chain knows whether it did. */
+  /**
+   * The local `state` whose next step locks the money.
+   * After a crash, only the chain knows whether that step happened: it did if the offer is in one of the `onChain` states.
+   */
   readonly unsure: { readonly state: string; readonly onChain: readonly string[] };
 }
 
@@ -29,7 +35,7 @@ const tradeKinds: readonly TradeKind[] = [
   },
 ];
 
-/** With `only`, it checks that job alone. */
+/** Returns the jobs that must still be finished. If `only` is given, checks just that job. */
 export async function unfinishedJobs(participant: Participant, only?: JobName): Promise<JobName[]> {
   const hasKind = ({ kind }: Pick<JobName, 'kind'>) => only === undefined || only.kind === kind;
   const found: JobName[] = [...((await (await participant.version1)?.underWay()) ?? [])];
@@ -43,13 +49,13 @@ export async function unfinishedJobs(participant: Participant, only?: JobName): 
   return found.filter((job) => hasKind(job) && job.id === (only?.id ?? job.id));
 }
 
-/** Leaves out the archive, whose trades have all ended. */
+/** Loads the stored sales or purchases. Archived trades are skipped, because they have all ended. */
 async function tradesIn(home: LocalHome, family: TradeKind['family'], only?: JobName): Promise<{ offerId: string; state: string }[]> {
   if (only === undefined) return home.records<typeof family.schema>(family);
   return (await hasDocument(home.documents, family(only.id))) ? home.records<typeof family.schema>(family, [family(only.id).name]) : [];
 }
 
 async function stateOnChain({ trade }: ReadingHome, offerId: string): Promise<string> {
-  // The program asks again when the chain answers.
+  // While offline, the state is unknown. The program repeats this search when the chain answers again.
   return whileOnline(async () => (await trade.offer(BigInt(offerId)))?.state ?? 'none', 'unknown');
 }

@@ -1,4 +1,8 @@
-/** Lays version 1 over the handlers of version 2. It answers for its own requests and offers, and adds its entries to the lists. */
+/**
+ * Lets a member finish and view the trades that it made with version 1 of the market contract, in networks that once used that version.
+ * This file wraps the current (version 2) handlers.
+ * A call about an old request or offer goes to the code of version 1, and lists show the entries of both versions.
+ */
 
 import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
@@ -47,7 +51,7 @@ export function withVersion1(member: Member, version1: Version1, version2: Handl
 
 type OwnHandlers = Pick<Handlers, keyof Version1['handlers']>;
 
-/** Lets the handlers of version 1 use the agenda and report progress. */
+/** Adapts the handlers of version 1, so they can run background jobs and report progress. */
 function ownHandlers(member: Member, version1: Version1): OwnHandlers {
   const callOf = (context: CallContext): Parameters<Version1['handlers']['offer.step']>[1] => ({
     attend: (job, decided) => member.agenda.attend(job, context, decided),

@@ -1,4 +1,7 @@
-/** Shows the conversion of an earlier release's data as a task, in the app and in the log of `vouchsafe run`. */
+/**
+ * After an update, data that an earlier release stored in a home may have to be encrypted, or moved into the archive.
+ * This file reports the progress of such a conversion as a task, which appears in the app and in the log of `vouchsafe run`.
+ */
 import { hash } from 'node:crypto';
 import type { SealingWatch } from '../../../adapters/datasets/folder-sealing.ts';
 import type { AppError } from '../../../base/app-error.ts';
@@ -21,6 +24,7 @@ export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 
   };
 }
 
+/** Returns the callbacks that report the encryption of a home's older files. */
 export function sealingTask(home: string, host: MemberHost): SealingWatch {
   const { onProgress, onFailure } = conversionTask(home, host, 'encrypt');
   return { onSealing: onProgress, onNotSealed: onFailure };

@@ -1,11 +1,16 @@
-/** The interface between the router and a feature: its operations, and its background work. */
+/**
+ * The interface that the features of a member's program implement, such as feeds or subscriptions. A feature has a handler for each
+ * operation whose name starts with `Subject`, and may have background work. program/router.ts loads, starts and closes the features.
+ */
 import type { Handlers } from './member.ts';
 
 export interface Feature<Subject extends string> {
   readonly handlers: Handlers<Subject>;
   /** Starts the background work. Without it, the feature does only what its operations ask for. */
   begin?(): void | Promise<void>;
-  /** Releases what the feature holds besides its tasks. The member's signal `closing` has aborted before. */
+  /**
+   * Releases the feature's resources, apart from its scheduled tasks. The member's `closing` signal is already aborted when this is called.
+   */
   close?(): Promise<void>;
 }
 

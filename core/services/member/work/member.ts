@@ -1,4 +1,8 @@
-/** The state that all features of a member's program share, and the types of the functions that handle its operations. */
+/**
+ * The core types of a member's program, the software that an owner or buyer runs. `Member` is the shared state that every feature receives:
+ * the open home, the job queue (the agenda) and the scheduler. `MemberHost` is the app or command in which the program runs, and which
+ * receives its events. `Handlers` are the functions that implement its operations.
+ */
 
 import type { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -22,10 +26,10 @@ export { secondsView } from '../../../operations/shapes.ts';
 export { whileOnline } from '../../../sharing/while-online.ts';
 export type { Notice };
 
-/** The topics that an event of the member's own pseudonyms can change. */
+/** The kinds of data that the app's windows must reload after a chain event that concerns the member's own pseudonyms. */
 export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
-/** What a notice about the member itself refers to. */
+/** The subject of notifications that concern the membership itself. */
 export const aboutMembership = { kind: 'membership', id: '', side: 'owner' } as const;
 
 /** The events of a member's program. */
@@ -33,7 +37,9 @@ export interface MemberEvents {
   readonly changed: { readonly topics: readonly Topic[] };
   readonly notice: Notice;
   readonly work: Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
-  /** A paid period has reached a subscription's table, or its home if it has no table. Times are in ISO 8601. */
+  /**
+   * A subscription has received a paid period (one time slice) of a feed, and written it to its table if it has one. Times are in ISO 8601.
+   */
   readonly delivery: {
     readonly subscriptionId: Hex;
     readonly listingId: Hex;
@@ -59,15 +65,18 @@ export interface MemberEvents {
   readonly renewed: Record<string, never>;
 }
 
-/** The process in which a member's program runs: the app's vault, a command, or `vouchsafe run`. */
+/** The process in which a member's program runs: the app's process for one profile, a single command, or `vouchsafe run`. */
 export interface MemberHost {
   notify<Name extends keyof MemberEvents>(event: Name, value: MemberEvents[Name]): void;
   /** Writes one line to the log. The line must not contain a secret. */
   log(line: string): void;
-  /** A host whose notifications go to its log gets each changed health here, instead of as a line and a notification. */
+  /**
+   * Receives each change of health as structured data, instead of a plain log line.
+   * Hosts that write their notifications to a log implement this.
+   */
   logHealth?(entry: HealthEntryView): void;
   translate(message: LocalizedText, language: Language): string;
-  /** Set if the sources' processes outlive the program. */
+  /** Set if the processes that collect readings from machines keep running while the program is reopened. */
   readonly keptSources?: KeptSources;
 }
 
@@ -92,7 +101,7 @@ export interface Member {
   readonly participant: Participant;
   readonly agenda: Agenda;
   readonly scheduler: Scheduler;
-  /** Limit the purchases and the readings of listings that the background work does at a time. */
+  /** Limit how many purchases, and how many downloads of listings, the background work runs at a time. */
   readonly throttles: Readonly<Record<'purchases' | 'listings', Throttle>>;
   readonly health: HealthMonitor;
   /** The latest warning about each company's authority. */

@@ -1,4 +1,8 @@
-/** How an operation reports its progress. A window shows `step` and `fraction`, and a command prints the other fields. */
+/**
+ * The types with which a long operation of a member's program reports progress to its caller, which is the app's window or a command.
+ * A window shows `step` and `fraction`, and a command prints the other fields.
+ * `watchFor` converts the callbacks of a trade's workflow into such reports.
+ */
 import type { ProgressView } from '../../../operations/shapes.ts';
 import type { Watch } from '../../../sharing/watch.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
@@ -20,9 +24,12 @@ export interface Progress extends ProgressView {
 export interface Caller {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
-  /** A command fails if the network is down. A window waits, or shows old data. */
+  /** True for the command line. A command fails if the network is down, while a window waits or shows old data. */
   readonly isCommand?: boolean;
-  /** The owner agrees that readings of a sealed share leave without a seal. No job stores this, so it ends with the call. */
+  /**
+   * The owner agrees to upload readings where the operator can read them, although they are also in a sealed (end-to-end encrypted) share.
+   * No job stores this consent, so it ends with the call.
+   */
   readonly acceptUnsealed?: boolean | undefined;
 }
 
@@ -31,10 +38,13 @@ export function describeProgress({ step, fraction, detail }: Progress): Progress
   return { step, fraction, ...(detail === undefined ? {} : { detail }) };
 }
 
-/** A workflow's {@link Watch}. `begin` names the next step, if no saved state names it. */
+/**
+ * The callbacks ({@link Watch}) through which a workflow reports progress.
+ * `begin` announces a step that has no saved workflow state of its own.
+ */
 export type CallerWatch = Required<Watch> & { readonly begin: (step: string, note?: Progress['note']) => void };
 
-/** Returns a watch that reports to `caller`, starting with the step `first`. */
+/** Returns workflow callbacks that forward progress to `caller`, starting with the step named `first`. */
 export function watchFor({ signal, onProgress }: Caller, first: string): CallerWatch {
   let step = first;
   const fractionOf = (done: number, total: number) => (total === 0 ? null : Math.min(1, done / total));

@@ -1,4 +1,7 @@
-/** Spares the operator the question about a jump if the other companies' clocks show the same time. */
+/**
+ * After the computer's clock has jumped far ahead, its validators do not vote until the operator confirms the date.
+ * This check lets the node confirm the date automatically if the other companies' clocks show the same time.
+ */
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
@@ -7,7 +10,10 @@ import type { Network } from '../../../sharing/network-file.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { validatorAt } from '../../network/validator-survey.ts';
 
-/** Whether a majority of the companies, and at least one other, have this clock's time. `ownKeys` are this node's validators. */
+/**
+ * Returns whether a majority of the companies, including at least one other company, agree with our clock.
+ * `ownKeys` are the keys of this node's validators.
+ */
 export async function companiesAgree(network: Network, ownKeys: readonly string[], clock: Clock): Promise<boolean> {
   const urls = (network.nodes ?? []).map(({ url }) => nodeUrls(url).chain);
   const outcomes = await askAll(urls, (url, signal) => validatorAt(network, url, signal).status());

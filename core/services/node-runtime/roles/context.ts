@@ -1,4 +1,7 @@
-/** What a role is given. It gets the keys of its own homes, and never the passphrase. */
+/**
+ * A company's node divides its services into roles (front, validators, authority and storage), which normally run in separate processes.
+ * This file defines what a role receives at its start. A role gets the keys of its own homes, and never the passphrase.
+ */
 import { z } from 'zod';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
@@ -22,7 +25,7 @@ export interface RoleContext {
   readonly home: string;
   readonly names: readonly string[];
   readonly log: ServiceLog;
-  /** It closes before the role stops. */
+  /** Runs the role's background tasks. It is closed before the role's services stop. */
   readonly scheduler: ServiceScheduler;
   readonly metrics: Metrics | undefined;
   /** The services that run now, by the name of their home. */

@@ -1,4 +1,7 @@
-/** Runs a node's front on the members' port, and on the ports that it had before a move. */
+/**
+ * Runs the front of a company's node: the server that accepts members' connections on the public port, and forwards them to the node's
+ * services. If the node has changed its address, the front also keeps serving the former ports.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
@@ -29,7 +32,10 @@ export function startFrontRole(context: RoleContext): Promise<Stoppable> {
   return superviseService({ name: 'front', log: context.log, world: context.scheduler.world, settings, start, mustStart: true });
 }
 
-/** Returns a function that notes that `url` was reached. It stores the first request at once, and then one a minute. */
+/**
+ * Returns a function that records, for the health check, that another computer has reached `url`.
+ * It stores the first request at once, and then at most one a minute.
+ */
 function reachRecorder({ home, log, scheduler }: RoleContext): (url: string) => void {
   let stored: Reached | undefined;
   return (url) => {
@@ -40,13 +46,16 @@ function reachRecorder({ home, log, scheduler }: RoleContext): (url: string) => 
   };
 }
 
-/** A socket unit can open a port that the front may not open itself, such as 443. The socket's name is its port. */
+/**
+ * Returns the port that systemd has opened for this process, if any.
+ * A socket unit can open a privileged port such as 443, and its socket is named after the port.
+ */
 function portFromSystemd(): number | undefined {
   const { LISTEN_PID, LISTEN_FDNAMES } = process.env;
   return LISTEN_PID === String(process.pid) ? Number(LISTEN_FDNAMES) : undefined;
 }
 
-/** Only a new process gets systemd's socket again. */
+/** Ends the process instead of restarting the front, because only a new process receives systemd's socket again. */
 function endProcess(): Stoppable {
   process.kill(process.pid, 'SIGTERM');
   return { stop: async () => undefined };

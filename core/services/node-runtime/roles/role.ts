@@ -1,4 +1,7 @@
-/** Starts one role of a node in this process. Each role loads only its own code. */
+/**
+ * Starts one role of a company's node in this process: the front (which serves the public port), the validators, the authority (key
+ * service) or the storage nodes. The imports are dynamic, so each role loads only its own code.
+ */
 import { join } from 'node:path';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
@@ -40,7 +43,7 @@ export async function startRole(launch: RoleLaunch, log: ServiceLog, world?: Ser
   }
 }
 
-/** With `folder`, the metrics include that folder's scheduled backups. */
+/** Starts serving Prometheus metrics. If `folder` is given, they include that folder's scheduled backups. */
 export async function serveMetrics({ host, port }: NonNullable<RoleLaunch['metrics']>, log: ServiceLog, folder?: string) {
   const { Metrics } = await import('../../launch/metrics.ts');
   const metrics = new Metrics(folder);

@@ -1,4 +1,7 @@
-/** Runs the services in a role's homes, with the code of `vouchsafe validator|pkg|proxy`. */
+/**
+ * Starts and supervises the authority, storage nodes and validators inside a company's node. Each service runs from its own home, with the
+ * same code as the standalone commands `vouchsafe validator|pkg|proxy`, and restarts if it fails or its settings change.
+ */
 import { join } from 'node:path';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { textIn } from '../../company/files.ts';
@@ -12,7 +15,7 @@ export function startAuthority(context: RoleContext): Promise<Stoppable> {
   return superviseService(serviceIn(context, 'pkg'));
 }
 
-/** A storage node waits until the manager gives it a network file. */
+/** Starts the storage nodes. Each waits until the node's manager has put a network file into its home. */
 export async function startStorage(context: RoleContext): Promise<Stoppable> {
   const kept: Stoppable[] = [];
   for (const name of context.names) {
@@ -39,7 +42,7 @@ export function serviceIn(
     name,
     log,
     world: scheduler.world,
-    // A storage node reads its quotas while it runs.
+    // A change of the quotas needs no restart, because a storage node rereads them while it runs.
     settings: async () => JSON.stringify({ ...(await readServiceDescription(folder)), quotas: undefined }),
     async start(onFailure) {
       const service = await startOpened(await open(name), log, onFailure, scheduler.world, colocated, gate);

@@ -1,4 +1,7 @@
-/** Finds the chain that a node's validators must follow, and prepares a validator's home for it. */
+/**
+ * Finds the chain that the validators of a company's node must follow, and prepares a validator's home for it. The node's duties file
+ * identifies that chain, either by the file of an existing network, or by the genesis document of a network that is being founded.
+ */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,7 +27,7 @@ interface ChainSource {
   fetch(): Promise<Chain>;
 }
 
-/** Returns undefined while the node waits for a network. */
+/** Returns the chain that `duties` identifies, or undefined while the node has no network yet. */
 export function chainSource(duties: Duties): ChainSource | undefined {
   if (duties.networkFile !== undefined) {
     const { network } = readNetworkFile(duties.networkFile);
@@ -41,13 +44,17 @@ export async function chainHashIn(folder: string): Promise<string | undefined> {
   return existsSync(path) ? genesisHash(await readGenesisFile(path)) : undefined;
 }
 
-/** Writes `genesis.json` last, so an interrupted call is repeated. */
+/**
+ * Prepares a validator's home for the chain.
+ * `genesis.json` marks the home as ready and is written last, so an interrupted preparation is repeated.
+ */
 export async function prepareValidator(store: HomeStore, { genesis, seeds }: Chain): Promise<void> {
   const { folder } = store;
   const documents = homeDocuments(store);
   const earlier = await chainHashIn(folder);
   if (earlier !== undefined && earlier !== genesisHash(genesis)) {
-    // The earlier founding or invitation was abandoned. It may be approved again, so the new vote log counts as incomplete.
+    // The home belongs to another chain, whose founding or invitation was abandoned, so delete that chain's data.
+    // It may be approved again later, so the new vote log is marked as incomplete.
     for (const name of ['ledger', 'ledger-next', 'ledger-copy', voteLogName])
       await rm(join(folder, name), { recursive: true, force: true });
     await beginVotesAnew(documents, folder, systemRandom);

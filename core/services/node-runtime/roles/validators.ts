@@ -1,7 +1,9 @@
 /**
- * Runs a node's validators. They wait for a founding or an invitation, and then follow the chain as learners until it lists them.
- * A validator runs while its home has `genesis.json`. Every layout uses the first three, and the others run only when needed.
- * A founded node that is alone needs only its endpoint, because the validators from `network create` have all seats.
+ * Starts and stops the validators of a company's node as the network needs them.
+ * They wait until the company founds a network or is invited to one, and then follow the chain without voting until it lists them.
+ * A validator runs while its home has `genesis.json`. The first three normally always run, and the others only when needed.
+ * A node that created its own network and is still its only company needs just the first one, as its chain endpoint, because the validators
+ * from `network create` do all the voting.
  */
 
 import { existsSync } from 'node:fs';
@@ -57,7 +59,7 @@ class Validators {
 
   async start(): Promise<void> {
     const { home, names, log, scheduler } = this.#context;
-    // The gate must know the network before any validator listens.
+    // The gate controls access to a closed chain, so it must know the network before any validator listens.
     this.#gate.update(await dutiesIn(join(home, 'validators')));
     for (const name of names) {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
@@ -85,7 +87,7 @@ class Validators {
     if (source === undefined) return;
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
     const alwaysNeeded = (await isAloneIn(home)) ? 1 : groupMembersMin;
-    // All validators leave an abandoned chain before their ledger is deleted.
+    // Stop all validators of an abandoned chain before their shared ledger is deleted.
     for (const name of validatorHomes) if (this.#chains.get(name) !== source.hash) await this.#end(name);
     for (const [position, name] of validatorHomes.entries()) {
       const isNeeded = position < alwaysNeeded || wanted.includes(this.#keys.get(name) as string);
@@ -100,7 +102,10 @@ class Validators {
     if (isFounded(home)) await this.#retireFirstValidators(listed, nowMs);
   }
 
-  /** A first validator with a public port keeps running, because members with an old network file may still use it. */
+  /**
+   * Stops the validators from `network create` once the chain does not list them.
+   * One with a public port keeps running, because members with an old network file may still use it.
+   */
   async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
     for (const [name, kept] of [...this.#supervised].filter(([each]) => !validatorHomes.includes(each))) {
       const service = kept.current();
@@ -131,7 +136,10 @@ class Validators {
     for (const [name] of asking) await confirmClock(join(home, name), clock);
   }
 
-  /** A status reads the clock and the disk, which is too much work for every validator at each poll. */
+  /**
+   * Returns a running validator's key.
+   * The key is cached, because `status()` reads the clock and the disk, which is too much work for every validator at each poll.
+   */
   #keyOf(service: Running): string | undefined {
     if (!this.#runningKeys.has(service)) this.#runningKeys.set(service, service.status?.().key);
     return this.#runningKeys.get(service);
@@ -141,7 +149,7 @@ class Validators {
     return [...this.#supervised.values()].flatMap((kept) => kept.current() ?? []);
   }
 
-  /** The endpoint opens the ledger, so a new one lies in its home. The others then start together. */
+  /** Starts the endpoint first, so that a new shared ledger is created in its home. The other validators then start in parallel. */
   async #runAll(names: readonly string[]): Promise<void> {
     if (names.includes(endpointHome)) await this.#run(endpointHome);
     const outcomes = await Promise.allSettled(names.filter((name) => name !== endpointHome).map((name) => this.#run(name)));
@@ -159,7 +167,10 @@ class Validators {
     this.#supervised.delete(name);
   }
 
-  /** The vote log stays, because a later layout may list the key again. A ledger stays too, because the others may use it. */
+  /**
+   * Stops a validator that has not been needed for `RETIRE_MS`. Its vote log is kept, because the chain may list its key again.
+   * Its ledger is kept too, because other validators may share it.
+   */
   async #retireIfDue(name: string, nowMs: number): Promise<void> {
     if (!this.#supervised.has(name) || Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) <= RETIRE_MS) return;
     await this.#end(name);

@@ -1,4 +1,8 @@
-/** Lets an operator add, remove and replace authorities (docs/spec/authorities.md, "Changing the list"). */
+/**
+ * Lets an operator add, remove and replace authorities, the companies' key services that each hold a share of the network's master secret
+ * (docs/spec/authorities.md, "Changing the list"). Every change gives all authorities new shares. The first change also completes the
+ * hand-over, in which the network's creator passes control of the treasury and the validators to the authorities.
+ */
 
 import { Wallet } from 'ethers';
 import { z } from 'zod';

@@ -26,7 +26,10 @@ import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
 import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
-/** Exists until the operator has seen a renewal end. A repeat after the last approval therefore begins no second renewal. */
+/**
+ * This document exists until the operator's command has seen the renewal finish.
+ * Repeating the command after the last approval therefore does not begin a second renewal.
+ */
 const renewalDocument = singleDocument('certificate-renewal', z.strictObject({ version: z.literal(1), code: z.string() }));
 
 const SWITCH_MS = 30_000;
@@ -94,7 +97,7 @@ async function servicesIn(home: string) {
   return Promise.all(described);
 }
 
-/** Returns the current CA. `urls` are the services that would get a new certificate. */
+/** Checks that a renewal is possible, and returns the current CA. `urls` are the services that would get a new certificate. */
 async function requireRenewable(network: Network, urls: readonly string[]): Promise<NetworkAuthority> {
   const { authority } = network;
   if (authority === undefined)
@@ -112,7 +115,8 @@ async function requireRenewable(network: Network, urls: readonly string[]): Prom
       say`The network file has no checkpoint, so members could not verify the change.`,
       say`Run \`vouchsafe network checkpoint\`, and follow its steps. Then repeat this command.`,
     );
-  // Removed services stay in the file, so only those count that are running and need the network's CA.
+  // Check that no service outside this folder depends on the network's CA.
+  // The file also lists removed services, so only running ones count.
   for (const url of certifiedUrls(network))
     if (!urls.includes(new URL(url).origin) && (await probeCertificate({ url })) === 'untrusted')
       refuse(

@@ -10,7 +10,7 @@ import { requireUpgraded } from '../../network/upgraded.ts';
 import { changeNetworkFile } from './publishing.ts';
 
 export async function listNodes(home: string): Promise<Network> {
-  // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
+  // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in an encrypted document.
   // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
   const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home) : await networkIn(home);
   return network;

@@ -8,7 +8,11 @@ import { withProvider } from '../../network/home-provider.ts';
 import { surveyCheckpoint } from '../inspection/checkpoint.ts';
 import { changeNetworkFile } from './publishing.ts';
 
-/** Safe to repeat. @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*` */
+/**
+ * Publishes a network file with a new checkpoint, the block from which programs start verifying the chain.
+ * `isNew` is false if the checkpoint was already up to date. Safe to repeat.
+ * @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*`
+ */
 export async function publishCheckpoint(home: string, lock: DocumentLock): Promise<{ isNew: boolean }> {
   let isFirst = true;
   const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
@@ -22,7 +26,7 @@ export async function publishCheckpoint(home: string, lock: DocumentLock): Promi
   return { isNew };
 }
 
-/** Returns null if the present checkpoint is current. */
+/** Returns the checkpoint to publish, or null if the existing one is up to date. */
 async function nextCheckpoint(home: string, network: Network): Promise<Checkpoint | null> {
   return withProvider(home, network, async (provider) => {
     const { steps, mayPublish } = await surveyCheckpoint(home, network, provider);
@@ -38,7 +42,10 @@ async function nextCheckpoint(home: string, network: Network): Promise<Checkpoin
   });
 }
 
-/** Authorities sign a later checkpoint without their operators, so no proposal waits for an approval. */
+/**
+ * Replaces the usual error about missing approvals.
+ * The authorities sign every checkpoint after the first automatically, so there is no proposal for their operators to approve.
+ */
 function notConfirmed({ data }: AppError): AppError {
   return new AppError('CHECKPOINT_NOT_CONFIRMED', {
     what: say`These authorities have not confirmed the new checkpoint: ${String(data.missing)}.`,

@@ -1,4 +1,8 @@
-/** Closes a network of nodes, so that only members read its chain (docs/spec/chain-access.md). */
+/**
+ * Lets an operator close a network, so that only members, services and auditors can read its chain (docs/spec/chain-access.md).
+ * Each company's node then demands an access token.
+ * Before publishing the change, this module checks that every validator runs in a node that enforces it.
+ */
 import type { ValidatorStatus } from '../../../adapters/chain/validator-client.ts';
 import type { AuthorityOperatorClient } from '../../../adapters/http/clients/authority.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -10,10 +14,13 @@ import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { validatorAt } from '../../network/validator-survey.ts';
 import { changeNetworkFile } from './publishing.ts';
 
-/** The releases whose nodes would stay open. */
+/** Matches the releases without access tokens, whose nodes would stay open to everybody. */
 const withoutTokens = /^0\.[0-3]\./;
 
-/** Safe to repeat. @throws AppError `CHAIN_NOT_CLOSED`, `CLOSING_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*` */
+/**
+ * Publishes a network file that closes the chain. Safe to repeat.
+ * @throws AppError `CHAIN_NOT_CLOSED`, `CLOSING_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
+ */
 export async function closeChain(home: string, lock: DocumentLock, own: AuthorityOperatorClient, locksOutOlderMembers: boolean) {
   const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
     if (network.closed) return null;
@@ -51,7 +58,10 @@ async function requireUpdatedNodes(network: Network): Promise<void> {
   }
 }
 
-/** A validator outside every node has no gate. The file omits a node's first validators, but its status names them. */
+/**
+ * Throws if a validator runs outside every node, because it would not check access tokens.
+ * The network file omits a node's validators from `network create`, so they are taken from the nodes' status reports.
+ */
 export function requireValidatorsInNodes(
   { nodes = [] }: Pick<Network, 'nodes'>,
   statuses: readonly Pick<ValidatorStatus, 'groups' | 'colocated'>[],

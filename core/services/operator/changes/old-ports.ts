@@ -1,4 +1,7 @@
-/** Closes the ports that a sole operator's services had before its network moved to one port. */
+/**
+ * A network made with `network create` has a separate port for each service.
+ * Once its operator has turned it into a node, which serves members on a single port, this module closes the old ports.
+ */
 
 import { join } from 'node:path';
 import { say } from '../../../base/sentence.ts';
@@ -15,7 +18,7 @@ import { membershipOf } from '../../node/membership.ts';
 import { changeNodes } from './chain-node-change.ts';
 
 /**
- * Removes the old chain nodes from the network file, and then binds all roles to loopback. Safe to repeat.
+ * Removes the old chain addresses from the network file, and then binds the services' own ports to loopback. Safe to repeat.
  * @throws AppError `NODE_SETTINGS_INVALID`, `PLAN_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`
  */
 export async function closeOldPorts(home: string, lock: DocumentLock, locksOutOlderMembers: boolean): Promise<void> {

@@ -1,7 +1,7 @@
 /**
- * Splits the master secret of a version 1 PKG among several authorities (docs/spec/version-1.md, "Splitting a PKG").
- * First the network moves to new contracts, with the PKG as its only authority.
- * Then `changeAuthorities` adds the authorities of the other companies.
+ * In a version 1 network, one key service, the PKG (private key generator), holds the whole master secret. This module splits that secret
+ * among several companies' key services, called authorities (docs/spec/version-1.md, "Splitting a PKG"). First the network moves to new
+ * contracts, with the PKG as its only authority. Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';

@@ -1,6 +1,7 @@
 /**
- * Changes the proxies of a network (docs/operate/single-services.md).
- * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
+ * Adds or retires a network's storage nodes (proxies), or changes the threshold, the number of them needed to deliver data
+ * (docs/operate/single-services.md).
+ * The market, the smart contract that holds the trades, has a fixed list of proxies, so each change deploys an additional market.
  */
 
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';

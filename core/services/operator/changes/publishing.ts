@@ -1,6 +1,7 @@
 /**
- * Publishes the next network file. Before the hand-over, the operator's signature is enough.
- * After the hand-over, a majority of the authorities must approve the file by recording its hash on the chain.
+ * Publishes the next version of the network file, the signed list of a network's services and contracts. At first, the operator's signature
+ * is enough. Once the operator has handed control over to the companies' authorities, a majority of them must approve the file by recording
+ * its hash on the chain.
  * Invariant: this module saves a draft of the file in the operator's home before any service sees the file.
  * A retry therefore publishes the same file, and does not deploy the contracts again.
  */
@@ -97,7 +98,8 @@ export function withMarket(content: Content, market: Content['contracts']['marke
 export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
   const { network } = readNetworkFile(text);
   const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
-  // In a node, a network file would start a storage node that no market lists.
+  // Skip the storage nodes if the folder is a node, because there a network file would also start a spare storage node that no market
+  // lists.
   for (const folder of [home, ...(isNode(home) ? [] : proxies), pkg].filter(existsSync))
     await writeFileAtomically(join(folder, 'network.json'), utf8(text));
   return network;

@@ -8,7 +8,8 @@ import { noSettlement } from '../settlement.ts';
 import { changeNetworkFile } from './publishing.ts';
 
 /**
- * Publishes a network file with the changed rates. Safe to repeat.
+ * Sets or removes an exchange rate between the network's coins and real money, which members use for settlement, and publishes a network
+ * file with the changed rates. Safe to repeat.
  * @throws AppError `RATE_REFUSED`, `SETTLEMENT_NOT_NEEDED`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeRate(home: string, lock: DocumentLock, change: RateChange): Promise<{ network: Network; isNew: boolean }> {

@@ -1,7 +1,8 @@
 /**
- * Adds a version 2 market to a version 1 network. The deployed contracts do not change, and open trades finish on the old market.
- * Invariant: the upgrade writes the new network file last.
- * After an interruption, the next run starts from the beginning. At worst, unused contracts remain on the chain.
+ * Upgrades a version 1 network by deploying a version 2 market, the smart contract that holds trades, and by adding storage nodes (proxies)
+ * if needed. The existing contracts do not change, and open trades finish on the old market.
+ * Invariant: the upgrade writes the new network file last. After an interruption, the next run starts from the beginning.
+ * At worst, unused contracts remain on the chain.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,6 +1,8 @@
 /**
- * Creates a network: keys, public parameters, chain, contracts, proving keys and the homes of its services.
- * Invariant: the signed network file is written last. Until then, an interrupted creation resumes with the same keys.
+ * Creates a network: its keys, public parameters, chain, contracts and proving keys, and the homes of its validators, its key service (PKG)
+ * and its storage nodes (proxies).
+ * Invariant: the signed network file, which describes the network to its members, is written last.
+ * Until then, an interrupted creation resumes with the same keys.
  */
 
 import { existsSync } from 'node:fs';
@@ -83,8 +85,8 @@ export interface NetworkPlan {
    */
   readonly firstPort: number;
   /**
-   * Lists all validators at this one address, as a node has them. They listen on loopback, and share two ledgers.
-   * No service gets one of `otherPorts`.
+   * If set, all validators are listed at this one peer address, as in a company's node. They listen on loopback, and share two ledgers.
+   * `otherPorts` are reserved, so no service gets one of them.
    */
   readonly sharedPeers?: { readonly host: string; readonly port: number; readonly otherPorts: readonly number[] };
   /** Set if other companies are co-founders of the network. */

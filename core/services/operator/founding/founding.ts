@@ -1,5 +1,7 @@
 /**
- * Founds a network together with other companies (docs/spec/authorities.md). The company that runs this module is the first founder.
+ * Founds a network together with other companies (docs/spec/authorities.md).
+ * Each founder runs an authority, a key service that receives a share of the network's new master secret.
+ * The company that runs this module is the first founder: it collects the others' approvals, and deploys the contracts.
  * Invariant: the founders get joint control of the treasury and the validators only after the chain stores the network file's hash.
  * Until then, the list of founders can still change.
  */

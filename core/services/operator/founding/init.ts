@@ -1,4 +1,7 @@
-/** Handles `ownNetwork.init`, which creates a network or resumes its creation. */
+/**
+ * Handles the operation `ownNetwork.init`, with which an operator creates a network or resumes an interrupted creation. creation.ts does
+ * the work, and this module reports its progress to the app or the command line.
+ */
 import { english, say } from '../../../base/sentence.ts';
 import type { OperatorRequest } from '../../../operations/operator.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';

@@ -1,6 +1,8 @@
 /**
- * Handles `ownNetwork.foundNode`: creates a sole operator's network, and converts its folder into a node (docs/spec/nodes.md).
- * Invariant: the folder's network file lists the node only after the hand-over. Until then, a repeated call resumes.
+ * Handles `ownNetwork.foundNode` (`node up --found`), with which one company hosts a network alone (docs/spec/nodes.md).
+ * It creates the network, and converts its folder into a node, which serves members on a single port.
+ * For a new network, it also performs the hand-over, which moves control from the operator's keys to the contract `Authorities`.
+ * Invariant: the folder's network file lists the node only after the hand-over. Until then, a repeated call resumes the work.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,10 +45,16 @@ import { initNetwork } from './init.ts';
 
 type Order = OperatorRequest<'ownNetwork.foundNode'> & { readonly home: string; readonly lock: DocumentLock };
 
-/** One process runs all storage nodes, so a higher threshold would protect nothing. The second node repairs the first one's files. */
+/**
+ * One storage node is enough to deliver data. They all run in one process, so a higher threshold would protect nothing.
+ * The second storage node exists to repair the first one's files.
+ */
 const storage = { proxies: nodeStorageMax, threshold: 1 };
 
-/** @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_*`, `HOME_*`, `NETWORK_PLAN_INVALID`, `CHAIN_*` */
+/**
+ * Creates the network and its node, or resumes an interrupted attempt.
+ * @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_*`, `HOME_*`, `NETWORK_PLAN_INVALID`, `CHAIN_*`
+ */
 export async function foundNode(order: Order, log: (line: string) => void, context: CallContext): Promise<void> {
   const { home, lock } = order;
   if (await isComplete(home)) return void (await createNode(order));
@@ -55,18 +63,23 @@ export async function foundNode(order: Order, log: (line: string) => void, conte
   const held = lockHome(home, 'node.lock');
   try {
     await createNode({ ...order, ...ports, isFounder: true });
-    // A crash may have followed the write of `node.json`. Without these files, the validators would make a third ledger.
+    // Write the services' settings again, in case an earlier run crashed right after writing `node.json`.
+    // Without them, the validators would create a third ledger beside the two that they share.
     await writeRoleFiles(home, await readNode(home));
     const known = await networkIn(home);
     await giveEndpointLedger(home, known);
-    // An existing sole operator must confirm the hand-over, and then lists the node with a plan.
+    // Hand over automatically only if this module created the network.
+    // The operator of an existing network must confirm the hand-over, and lists the node in a separate change.
     if ((await sharedPeerPort(home)) !== undefined) await listAndHandOver(home, lock, known);
   } finally {
     held.release();
   }
 }
 
-/** Whether the network lists this folder as a founded node. Refuses a folder whose network cannot become that of one company. */
+/**
+ * Returns whether the founding is complete, which means that the network file lists this node.
+ * Throws if the folder belongs to, or waits for, a network of several companies.
+ */
 async function isComplete(home: string): Promise<boolean> {
   const network = existsSync(join(home, 'network.json')) ? (await networkIn(home)).network : undefined;
   if (isNode(home) && (await readNode(home)).founded !== undefined) return network?.nodes !== undefined;
@@ -99,13 +112,19 @@ async function prepareNetwork(order: Order, log: (line: string) => void, context
   return { port, validatorPort };
 }
 
-/** Returns the one port of all first validators. Only a network that this module has begun has such a port. */
+/**
+ * Returns the peer port that all validators of the genesis document share, or undefined.
+ * Only a network that this module created has such a port.
+ */
 async function sharedPeerPort(home: string): Promise<number | undefined> {
   const ports = new Set((await storedGenesis(home))?.validators.flat().map(({ port }) => port));
   return ports.size === 1 ? [...ports][0] : undefined;
 }
 
-/** The endpoint shares the odd groups' ledger. It lies in the endpoint's home, which outlasts the first validators' homes. */
+/**
+ * Moves the ledger of the odd-numbered validator groups into the home of the node's chain endpoint, which shares that ledger.
+ * This home remains when the original validators' homes are removed.
+ */
 async function giveEndpointLedger(home: string, { network }: HeldNetwork): Promise<void> {
   const ledger = join(home, endpointHome, 'ledger');
   const odd = foundersValidators(home).filter((name) => groupParity(name) === 1);
@@ -121,7 +140,8 @@ async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetw
   const { card } = settings;
   const { networkKey } = await readOperatorKeys(home, lock);
   const listed = listedAlone(sharedContentOf(known.text), card);
-  // No member knows the first ports. Members with 0.1.0 trust only the network's own root for a chain endpoint.
+  // List only the node's chain endpoint, because no member knows the original ports.
+  // The node's root certificate also becomes the network's, because version 0.1.0 trusts only that one for a chain endpoint.
   const chain = { ...listed.chain, rpcUrls: listed.chain.rpcUrls.slice(0, 1) };
   const content = { ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority, closed: true as const };
   const file = signNetworkFile(content, fromHex(networkKey));
@@ -130,7 +150,10 @@ async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetw
   await writeRoleFiles(home, settings);
 }
 
-/** Runs only the validators, so the founding needs no public port. The sole authority's key is the majority. */
+/**
+ * Records the new network file on the chain, and completes the hand-over. Only the validators are started, so no public port is needed.
+ * The only authority's signature counts as the majority.
+ */
 async function handOverAlone(home: string, lock: DocumentLock, { network, text }: HeldNetwork, file: string): Promise<void> {
   const keyOf = homeKeys(home, lock);
   const { treasuryKey } = await readOperatorKeys(home, lock);
@@ -141,7 +164,7 @@ async function handOverAlone(home: string, lock: DocumentLock, { network, text }
   const recordFile = async () => {
     const { networkFile } = await createAuthoritiesReader(provider, contract, 0).state();
     if (networkFile === networkFileHash(file)) return;
-    // The call needs no deadline, because it fits only the present hash.
+    // The call needs no deadline, because it is valid only while the chain stores the current hash.
     const call = { ...nameEffect(contract, networkFile, networkFileHash(file)), until: Number.MAX_SAFE_INTEGER };
     const signature = signCall(account, { chainId: BigInt(network.chain.chainId), contract }, call);
     const data = encodeCall('authorities', 'make', [call, [signature]]);

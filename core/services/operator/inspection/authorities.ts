@@ -1,4 +1,7 @@
-/** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
+/**
+ * Asks a network's authorities, the companies' key services, whether they can issue keys.
+ * A majority of them must be running and hold their share of the master secret. This survey needs no passphrase.
+ */
 
 import { join } from 'node:path';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';

@@ -1,4 +1,8 @@
-/** Finds out whether the network needs a new checkpoint, and lists the operator's steps towards it. */
+/**
+ * A checkpoint is a block that the network file names, and from which programs start verifying the chain.
+ * This module finds out whether the network's checkpoint is missing, or outdated because the validators have changed, and lists the steps
+ * that the operator must take to publish one.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../adapters/chain/chain-failure.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
@@ -20,7 +24,7 @@ interface Service {
   readonly isUpdated: boolean | null;
 }
 
-/** @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
+/** Returns the state of the checkpoint, and the remaining steps. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
 export async function surveyCheckpoint(home: string, network: Network, provider: ChainProvider): Promise<CheckpointView> {
   requireValidators(network);
   const { checkpoint } = network;
@@ -53,7 +57,8 @@ export async function surveyCheckpoint(home: string, network: Network, provider:
 const isCurrent = asking(async (home: string, network: Network, provider: ChainProvider, { height }: Checkpoint): Promise<boolean> => {
   const epoch = await askValidators(provider, network);
   if (epoch.startHeight === height) return true;
-  // A founding ends with the hand-over, which begins an epoch with the same validators.
+  // When a network is founded, handing control to the authorities begins epoch 1 without changing the validators, so the checkpoint is
+  // still current.
   return epoch.number === 1 && isDeepStrictEqual(epoch.validators, (await genesisIn(home, network)).validators);
 });
 
@@ -71,7 +76,10 @@ async function stepsBeforeFirst(network: Network, provider: ChainProvider): Prom
   return steps;
 }
 
-/** A silent service does not hold up the step, because a removed validator stays in the network file. */
+/**
+ * Builds a step that asks the operator to update these services.
+ * A single unreachable service does not block the step, because a removed validator stays in the network file.
+ */
 function updateStep(task: Sentence, services: readonly Service[]): Step {
   const namesOf = (wanted: boolean | null) => services.filter(({ isUpdated }) => isUpdated === wanted).map(({ name }) => name);
   const outdated = namesOf(false);

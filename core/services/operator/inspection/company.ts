@@ -1,9 +1,15 @@
-/** Finds the company at an address. The addresses of nodes and of single authorities look alike. */
+/**
+ * Looks up the company behind an address that an operator has entered. The address can belong to a node, which runs all of a company's
+ * services, or to a standalone authority (key service). Both kinds look alike, so both are tried.
+ */
 import { isAppError } from '../../../base/app-error.ts';
 import { cardAt } from '../../company/authority-cards.ts';
 import { nodeCardAt } from '../../company/node-cards.ts';
 
-/** @throws AppError `NODE_ADDRESS_INVALID`, `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*` */
+/**
+ * Returns the company's name, and whether the address belongs to a node.
+ * @throws AppError `NODE_ADDRESS_INVALID`, `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*`
+ */
 export async function companyAt(address: string, signal: AbortSignal): Promise<{ name: string; isNode: boolean }> {
   const [node, authority] = await Promise.allSettled([nodeCardAt(address, signal), cardAt(address, signal)]);
   if (node.status === 'fulfilled') return { name: node.value.authority.name, isNode: true };

@@ -55,7 +55,10 @@ export function genesisIn(home: string, network: Network): Promise<GenesisDocume
 export function inspectNetwork(network: Network, document: GenesisDocument) {
   const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
 
-  /** Asks one validator at a time, because a block of an ended epoch needs many headers. */
+  /**
+   * Fetches and verifies a block.
+   * Asks one validator at a time, because verifying a block from a former list of validators needs many headers.
+   */
   async function verify(height: number, urls = chainNodesOf(network)): Promise<VerifiedBlock> {
     const url = await nodeWith(height, urls, network);
     try {
@@ -66,7 +69,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
     } catch (error) {
       const others = urls.filter((other) => other !== url);
       if (!(error instanceof AppError) || others.length === 0) throw error;
-      // If the others fail too, the first failure says most.
+      // Try the other validators. If they fail too, report the first error, which is the most informative.
       return verify(height, others).catch(() => Promise.reject(error));
     }
   }
@@ -80,7 +83,10 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
       const responses = await askAll(urls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
       return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
-    /** @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
+    /**
+     * Returns a verified block with its decoded transactions.
+     * @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE`
+     */
     async block(height: number) {
       if (height === 0) return { hash: genesisHash(document), header: genesisBlock(document).header, transactions: [] };
       const { hash, block, receipts } = await verify(height);

@@ -47,7 +47,10 @@ export async function storageViews(home: string, peer: Peer | null, network: Net
   );
 }
 
-/** Returns the number in the name of each local storage node's home, by signing key. Each market has its own numbers. */
+/**
+ * Maps the signing key of each local storage node to the number N of its home `proxy-N`.
+ * This can differ from its index in a market, because each market numbers its storage nodes separately.
+ */
 async function localIndexes(home: string, network: Network): Promise<Map<string, number>> {
   if (!isNode(home)) return new Map(firstProxies(network).proxies.map(({ signingKey, index }) => [signingKey, index]));
   const { card, storage } = await readNode(home);

@@ -1,5 +1,6 @@
 /**
  * The document that authorities exchange to found a network, or to change the list of authorities (docs/spec/formats-authorities.md).
+ * An authority is one company's service that holds a share of the network's master secret.
  * In each round of the exchange, authorities add signed messages, called pieces. One run through all rounds is called an attempt.
  * Invariant: when an authority signs a piece, it also signs a hash of the attempt and of the pieces from all earlier rounds.
  * So the proposer cannot replace those earlier pieces later.
@@ -32,7 +33,7 @@ const placeSchema = z.object({
   chain: networkChain,
   authority: authorityCard.shape.authority,
   firstBlock: z.int().min(0),
-  // Only a founding by nodes has these three.
+  // The next three fields are set only if the network is founded by nodes, each of which runs all services of one company.
   nodes: z.array(networkNode).max(authoritiesMax).optional(),
   checkpoint: checkpointSchema.optional(),
   marketId: hexOfLength(32).optional(),
@@ -99,7 +100,7 @@ export interface ChangeTerms {
   readonly parameters: Hex | null;
 }
 
-/** @throws AppError `CHANGE_INVALID`, `NETWORK_FILE_*` */
+/** Extracts from a proposal the facts that operators approve. @throws AppError `CHANGE_INVALID`, `NETWORK_FILE_*` */
 export function termsOf(proposal: Proposal): ChangeTerms {
   if (proposal.kind === 'founding') {
     const { network, contract, next } = proposal;

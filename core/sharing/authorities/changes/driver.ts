@@ -1,6 +1,7 @@
 /**
- * Collects the authorities' signed messages (pieces) for one attempt to change the authorities, round by round.
- * A round ends as soon as it has enough pieces. If the round needs only a majority, the other authorities cannot delay it.
+ * The proposer's side of a change to the network's authorities, the companies' services that share its master secret. The change takes
+ * several rounds. In each, this code asks the authorities in parallel for their signed messages (pieces), which rounds.ts checks. A round
+ * ends as soon as it has enough pieces, so if it needs only a majority, the other authorities cannot delay it.
  */
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -22,6 +23,7 @@ export type AttemptOutcome =
   /** `faulty` lists the accounts that sent an invalid piece. */
   | { readonly kind: 'signed'; readonly call: AuthoritiesCall; readonly signatures: Hex[]; readonly faulty: readonly Hex[] };
 
+/** Runs all rounds. Returns the signed contract call that makes the change, or the reasons why a round could not be completed. */
 export async function driveAttempt(change: ChangeRounds, ask: AskAuthority): Promise<AttemptOutcome> {
   const faulty = new Set<Hex>();
   for (;;) {

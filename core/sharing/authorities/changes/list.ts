@@ -1,4 +1,8 @@
-/** Computes, checks and describes the next list of authorities. */
+/**
+ * Computes and checks the next list of authorities when a company joins or leaves the operation of a network.
+ * An authority is one company's service that admits members and issues their keys. The list is part of the signed network file.
+ * This file also writes the description that each operator reads before approving the change.
+ */
 import canonicalize from 'canonicalize';
 import { assert } from '../../../base/assert.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
@@ -29,7 +33,7 @@ export function nextList(present: Cards, add: Cards, remove: readonly string[]):
   return next;
 }
 
-/** @throws AppError `CHANGE_INVALID` */
+/** Refuses a list in which two authorities have the same name, URL, account or key. @throws AppError `CHANGE_INVALID` */
 export function requireDistinct(cards: Cards): void {
   const seen = new Set<string>();
   for (const { name, url, account, requestKey, messageKey } of cards) {
@@ -93,7 +97,10 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
   );
 }
 
-/** Warns if the authorities that stay are no majority. Their signatures alone then keep no confirmed name valid. */
+/**
+ * Warns if the authorities that stay do not form a majority of the new list.
+ * A member's confirmed company name needs a majority's signatures, so all such names would become invalid.
+ */
 export function lostNamesWords(present: Cards, next: Cards): Sentence[] {
   const staying = next.filter(({ account }) => present.some((card) => card.account === account));
   if (staying.length >= majorityOf(next.length)) return [];

@@ -1,6 +1,7 @@
 /**
- * The HTTP bodies for changing the list of authorities.
- * An operator sends a proposal to the operator's own authority, and then polls that authority for the result.
+ * The HTTP bodies for changing the list of authorities, the companies' services that jointly admit members and issue their keys.
+ * An operator sends a proposal to its own company's authority, which negotiates with the others.
+ * The operator then polls that authority for the result.
  */
 import { z } from 'zod';
 import { errorCodeShape } from '../../../base/error-code-shape.ts';
@@ -38,5 +39,5 @@ export type ChangeProgress = z.infer<typeof progressSchema>;
 export const changeProposalSchema = z.strictObject({ version, run: hexOfLength(16), proposal: proposalSchema });
 export const changeProgressSchema = z.object({ version, progress: progressSchema });
 
-/** `GET /v3/share`. */
+/** The response to `GET /v3/share`. It says whether the authority has its share of the network's master secret. */
 export const shareStatusSchema = z.object({ version, account: hexOfLength(20), hasShare: z.boolean() });

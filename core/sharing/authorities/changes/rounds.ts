@@ -1,7 +1,8 @@
 /**
  * Checks the rounds of one attempt to found a network or change its authorities (docs/spec/authorities.md, "Changing the list").
- * In each round, authorities add signed messages, called pieces.
- * The proposer and every other authority use these same checks, so nobody has to trust the proposer.
+ * Authorities are the companies' services that each hold a share of the network's master secret. In five rounds, they consent, publish
+ * encryption keys, deal new shares, prove that they have them, and sign the change. An authority's signed message in a round is called a
+ * piece. The proposer and every other authority use these same checks, so nobody has to trust the proposer.
  */
 import { Interface } from 'ethers/abi';
 import { assert } from '../../../base/assert.ts';
@@ -237,7 +238,7 @@ export class ChangeRounds {
 
   #presentCommitment(position: number, parameters: PublicParameters): GtElement {
     const { changes, shares, accounts } = this.state;
-    // Before the first change, no shares exist, and the single PKG holds the whole secret.
+    // Before the first change, no shares exist, and a single key service (the PKG) holds the whole secret.
     if (changes === 0) return parameters.zc;
     const { deal } = decodePublishedShares(this.#engine, fromHex(shares), accounts.length);
     return sealedCommitment(this.#engine, deal[position] as SealedShare);

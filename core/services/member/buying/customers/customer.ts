@@ -1,6 +1,9 @@
 /**
- * Runs one invitation to a fleet: reads its mailbox, adds the bound customer's machines, and writes the maker's letter.
- * Invariant: a change is stored before the letter tells of it, and each step is safe to repeat.
+ * A machine maker's background work for one customer that it has invited to a fleet (a table with the readings of many similar machines).
+ * The two sides exchange encrypted status messages, called letters, through a mailbox at the storage nodes. Each step reads the customer's
+ * letters, adds the offered machines to the fleet, and sends the maker's reply. The invitation is bound to the first pseudonym that writes.
+ * Any other writer, except that customer's gateways, is a "second use" and cannot add machines.
+ * Invariant: a change is stored before a letter reports it, and each step is safe to repeat.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -23,10 +26,11 @@ import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { type CustomerContext, joinMachine, machineNameOf, type Offered, offeredMachines } from './joining.ts';
 import { type CustomerRecord, customerDocument, type StoredPlace } from './record.ts';
 
-/** A refused listing is read again after this time, because its owner may have mended it. */
+/** A refused listing is read again after this time, because its owner may have corrected it. */
 const RETRY_REFUSED_MS = 10 * 60_000;
 const listingCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
 
+/** Whether one of the customer's letters still offers the machine's newest feed. */
 const isOffered = ({ letters }: CustomerRecord, { listings }: StoredPlace) =>
   letters.some(({ machines }) => machines.some(({ state, share }) => state !== 'ended' && share.listingId === listings.at(-1)));
 
@@ -49,7 +53,7 @@ export class Customer {
     this.mailboxId = mailboxId(this.invitation.maker, record.key);
   }
 
-  /** Undefined while the fleet is dissolved. */
+  /** The fleet to which the customer is invited, or undefined while that fleet is dissolved. */
   get fleet(): FleetRecord | undefined {
     return this.#context.subscriptions.fleets.all.find(({ tableId }) => tableId === this.record.tableId);
   }
@@ -58,7 +62,7 @@ export class Customer {
     return this.record.withdrawnAtMs !== null;
   }
 
-  /** The caller must hold the mutex. */
+  /** Stores a change to the customer's record. The caller must hold the mutex. */
   async save(change: Partial<CustomerRecord>): Promise<void> {
     const record = { ...this.record, ...change };
     if (isDeepStrictEqual(record, this.record)) return;
@@ -67,23 +71,30 @@ export class Customer {
     this.#context.member.changed('subscriptions');
   }
 
+  /** Returns the slot with this machine name. A slot is the maker's record of one machine of the customer, and of its feeds. */
   placeOf(name: string): StoredPlace | undefined {
     return this.record.places.find((place) => nameKey(place.name) === nameKey(name));
   }
 
-  /** Whether this very feed is in the fleet. A fleet that was dissolved and created again lacks it. */
+  /**
+   * Whether the offered feed is currently in the fleet.
+   * The slot alone does not show this, because the fleet may have been dissolved and created again.
+   */
   hasJoined({ name, share }: Offered): boolean {
     const place = this.placeOf(name);
     const isInFleet = this.#context.subscriptions.fleets.destinationOf(share.listingId) !== undefined;
     return place?.state === 'joined' && place.listings.at(-1) === share.listingId && isInFleet;
   }
 
-  /** The caller must hold the mutex. */
+  /** Adds a machine's slot, or replaces the slot with the same name. The caller must hold the mutex. */
   savePlace(place: StoredPlace): Promise<void> {
     return this.save({ places: [...this.record.places.filter(({ name }) => nameKey(name) !== nameKey(place.name)), place] });
   }
 
-  /** Takes all steps that are due, and keeps an error for the view. The caller must hold the mutex. */
+  /**
+   * Does all pending work for this customer, and reads the mailbox first if `mustRead` is set.
+   * An AppError is kept in `obstacle` for display, and then rethrown. The caller must hold the mutex.
+   */
   async step(mustRead: boolean, caller: CallContext): Promise<void> {
     const before = this.obstacle?.code;
     try {
@@ -97,7 +108,10 @@ export class Customer {
     }
   }
 
-  /** Leaving a share removes its invitation, and counts as a removal. The caller must hold the mutex. */
+  /**
+   * Marks a joined machine as removed if the maker has left its share, which shows in the share's invitation being gone.
+   * The caller must hold the mutex.
+   */
   async noteRemovals(): Promise<void> {
     if (!this.record.places.some(({ state }) => state === 'joined')) return;
     const accepted = await acceptedListings(this.#context.member.participant);
@@ -105,7 +119,10 @@ export class Customer {
       if (place.state === 'joined' && !accepted.has(place.listings.at(-1) as Hex)) await this.savePlace({ ...place, state: 'removed' });
   }
 
-  /** After a crash, the fleet can have a machine without a place. The caller must hold the mutex. */
+  /**
+   * Leaves a machine's share and marks the machine as removed, so that it does not rejoin automatically.
+   * After a crash, a machine can be in the fleet without a slot, so the slot is created if necessary. The caller must hold the mutex.
+   */
   async keepOut({ name, listingId }: Machine, caller: CallContext): Promise<void> {
     const offered = offeredMachines(this.record).find(({ share }) => share.listingId === listingId);
     const unplaced = offered && { name: offered.name, listings: [listingId], shareId: offered.share.shareId };
@@ -123,7 +140,7 @@ export class Customer {
     const { fleet } = this;
     if (fleet === undefined) return;
     await this.noteRemovals();
-    // A withdrawal takes effect here even if no storage node answers.
+    // Stop the machines of a withdrawn invitation before reading the mailbox, so that this works even if no storage node answers.
     if (this.isWithdrawn) for (const place of this.record.places) await this.#free(place, caller);
     const hasStrangers = mustRead && (await this.#read(fleet, caller));
     try {
@@ -133,7 +150,7 @@ export class Customer {
     }
   }
 
-  /** Returns whether the mailbox holds letters of others than the customer. */
+  /** Reads the mailbox and stores the new letters. Returns whether the mailbox also holds letters from strangers. */
   async #read(fleet: FleetRecord, caller: CallContext): Promise<boolean> {
     const { participant } = this.#context.member;
     const { sent } = this.record;
@@ -152,7 +169,10 @@ export class Customer {
     return guests.some(({ author }) => !this.record.letters.some((letter) => letter.author === author));
   }
 
-  /** A restored home learns from its own later letter whom it has bound, and whether it has withdrawn the invitation. */
+  /**
+   * Reads a letter of the maker that is newer than the stored record, as happens after a restore from a backup.
+   * The letter shows to which customer the invitation is bound, and whether it was withdrawn.
+   */
   async #adoptOwn({ box }: Letter): Promise<void> {
     const letter = await openMakerLetter(this.invitation, fromHex(box));
     if (letter === null) return;
@@ -177,7 +197,7 @@ export class Customer {
     );
     for (const { writesFor, ...letter } of fresh)
       if (writesFor === binding.bound && (stored.has(letter.author) || stored.size < NAMED_MAX)) stored.set(letter.author, letter);
-    // A gateway that now writes with the customer's mandate is no second use any more.
+    // A gateway stops counting as a second use once it writes with a mandate, the customer's signed permission.
     const secondUses = binding.secondUses.filter((address) => !stored.has(address));
     await this.save({ bound: binding.bound, secondUses, letters: [...stored.values()] });
 
@@ -187,13 +207,17 @@ export class Customer {
         title: say`The invitation of ${before.name} was used twice`,
         body: say`No machines were added for the second user. Call the customer. If a stranger accepted the invitation first, issue a new one.`,
       });
-    // The signed listing decides about an end, and the share's invitation announces it. The letter only makes it look at once.
+    // If a machine is not offered any more, refresh its share now.
+    // The letter is only a hint: the signed listing decides whether the share has ended, and the share's invitation notifies the user.
     for (const place of before.places)
       if (isOffered(before, place) && !isOffered(this.record, place))
         await invitations.handlers['invitation.list']({ shareId: place.shareId }, { ...caller, isCommand: true });
   }
 
-  /** Refused feeds are bounded by the customer's limit. Otherwise false ones could hold up all other customers, or flood the user. */
+  /**
+   * Tries to add each offered machine to the fleet, and stores why any was refused. After `machinesMax` refused feeds, no further feed is
+   * checked. Otherwise one customer's false feeds could delay all other customers, or flood the user with notices.
+   */
   async #admit(hasRead: boolean, caller: CallContext): Promise<void> {
     const { participant, host } = this.#context.member;
     const nowMs = participant.clock.nowMs();
@@ -245,7 +269,10 @@ export class Customer {
     return refusal;
   }
 
-  /** A gateway that was revoked never ends its machines, so the state of the share counts too. */
+  /**
+   * Whether a running feed still occupies the slot.
+   * The share's state is checked as well as the letters, because a revoked gateway never reports that its machines have ended.
+   */
   async #isHeld(place: StoredPlace, caller: CallContext): Promise<boolean> {
     const { state, shareId } = place;
     if (state !== 'joined' || !isOffered(this.record, place)) return false;
@@ -253,7 +280,10 @@ export class Customer {
     return view !== undefined && !isOver(view);
   }
 
-  /** Stores the state first, so that the missing invitation does not look like the maker's removal. */
+  /**
+   * Frees a slot by leaving its share. The state is stored first, because `noteRemovals` would otherwise conclude from the missing
+   * invitation that the maker has removed the machine.
+   */
   async #free(place: StoredPlace, caller: CallContext): Promise<void> {
     if (place.state === 'joined') await this.savePlace({ ...place, state: 'free' });
     await this.#context.invitations.leave(place.listings.at(-1) as Hex, caller);
@@ -269,10 +299,11 @@ export class Customer {
     const send = (access: MailboxRules['access'], sentSerial: number | undefined) =>
       sendLetter(participant, FLEET_PSEUDONYM, mailboxOf(this.invitation), box, { rules: { access, named }, sentSerial });
     let serial = this.record.sent?.serial;
-    // This removes the letters of second uses, which could otherwise take the room of the customer's next gateway.
+    // Briefly restricting the mailbox to the named authors removes strangers' letters, which could take up the space that the customer's
+    // next gateway needs.
     if (hasStrangers && !this.isWithdrawn) ({ serial } = await send('named', serial));
     ({ serial } = await send(this.isWithdrawn ? 'closed' : 'open', serial));
-    // The state that was read lacks this letter. Nodes that go back to it must count as changed.
+    // Forget the mailbox state that was read before this letter. If the storage nodes fall back to that state, it must count as a change.
     await this.save({ sent: { serial, digest }, mailboxState: null });
   }
 

@@ -1,4 +1,8 @@
-/** Handles a maker's operations on the customers of its fleets, and reads their mailboxes (docs/spec/invited-fleets.md). */
+/**
+ * Handles the operations with which a machine maker invites customers to a fleet, lists them, and withdraws their invitations. A fleet
+ * collects the readings of many similar machines in one table. Each invitation has a mailbox at the storage nodes, through which the
+ * customer offers its machines, and a background task polls these mailboxes (docs/spec/invited-fleets.md).
+ */
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { toHex, utf8 } from '../../../../base/bytes.ts';
@@ -28,7 +32,9 @@ import { type CustomerRecord, customerDocument } from './record.ts';
 import { describeCustomer } from './views.ts';
 
 const POLL_MS = 20_000;
-/** A withdrawal is refilled for this long. The storage nodes may then drop the mailbox. */
+/**
+ * For this long after a withdrawal, the maker sends it again if the mailbox has lost it. Afterwards the storage nodes may drop the mailbox.
+ */
 const WITHDRAWAL_KEPT_MS = 90 * 86_400_000;
 
 export async function openCustomers(context: CustomerContext): Promise<Customers> {
@@ -65,7 +71,7 @@ export class Customers implements Feature<'customer.'> {
     'customer.list': ({ name }) => this.#current(name).map(describeCustomer),
     'customer.refresh': async ({ name }, caller) => {
       await this.#round(this.#ofFleet(name), caller).catch((error: unknown) => {
-        // The views show it.
+        // An expected error is not thrown, because the returned views already show it.
         if (!isAppError(error) || caller.signal.aborted) throw error;
       });
       return this.#current(name).map(describeCustomer);
@@ -92,13 +98,13 @@ export class Customers implements Feature<'customer.'> {
     this.#task.start();
   }
 
-  /** I3: call it before an invited machine is removed from its fleet. */
+  /** Prevents a customer's machine from rejoining automatically (rule I3). Call this before the machine is removed from its fleet. */
   async keepOut(fleet: string, machine: Machine, caller: CallContext): Promise<void> {
     const customer = this.#find({ name: fleet, customer: machine.customer ?? '' });
     await customer?.mutex(() => customer.keepOut(machine, caller));
   }
 
-  /** Steps through all customers, and then throws the first error. */
+  /** Runs one step for each customer. If a step fails, the others still run, and the first error is thrown at the end. */
   async #round(customers: readonly Customer[], caller: CallContext): Promise<void> {
     const { participant } = this.#context.member;
     const oldestMs = participant.clock.nowMs() - WITHDRAWAL_KEPT_MS;
@@ -124,7 +130,7 @@ export class Customers implements Feature<'customer.'> {
     return this.#all.filter(({ record }) => record.tableId === tableId);
   }
 
-  /** Returns each customer's newest invitation, by name. */
+  /** Returns the newest invitation of each customer of the fleet `name`, sorted by the customer's name. */
   #current(name: string): Customer[] {
     const oldestFirst = this.#ofFleet(name).sort((left, right) => left.record.number - right.record.number);
     const newest = new Map(oldestFirst.map((customer) => [nameKey(customer.record.name), customer]));
@@ -181,7 +187,8 @@ export class Customers implements Feature<'customer.'> {
     const { participant } = this.#context.member;
     const { tableId } = requireFleet(this.#context.subscriptions, request.name);
     const name = earlier?.name ?? request.customer;
-    // A later key is random. A restored home could otherwise issue a stolen key again.
+    // Only a customer's first mailbox key is derived.
+    // Later keys are random, because a restored home could otherwise issue a stolen key again.
     const key = earlier ? toHex(participant.random.bytes(32)) : firstKeyOf(participant.keysOf(FLEET_PSEUDONYM).account, tableId, name);
     const record: CustomerRecord = {
       version: 1,

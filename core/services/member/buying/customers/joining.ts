@@ -1,4 +1,8 @@
-/** Turns a machine in a customer's letter into a machine of the fleet, with an accepted share. */
+/**
+ * Adds a machine that an invited customer has offered to the machine maker's fleet. The customer offers each machine as a share (a feed
+ * that is given to one partner), in a status message called a letter. This code runs in the maker's program: it checks the feed's listing
+ * against the fleet's template, adds the machine, and accepts the share.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -27,12 +31,15 @@ export interface CustomerContext {
   readonly fleets: Fleets;
 }
 
-/** A machine in the letter of `author`. */
+/** An offered machine, with the address of the pseudonym whose letter offers it. */
 export interface Offered extends OfferedMachine {
   readonly author: Hex;
 }
 
-/** These errors are the customer's matter. Any other is the maker's, and the step is repeated. */
+/**
+ * The errors that refuse a machine, with the cause that is reported to the customer.
+ * Any other error is the maker's problem, and the step is retried.
+ */
 const causeOfError: Readonly<Partial<Record<ErrorCode, RefusalCause>>> = {
   LISTING_UNKNOWN: 'unusable',
   LISTING_NEEDS_LINK: 'unusable',
@@ -52,13 +59,16 @@ interface Joining {
   readonly fleet: FleetRecord;
   readonly customer: CustomerRecord;
   readonly offered: Offered;
-  /** Leaves the machine's earlier feed. It runs only once the new one has passed its checks. */
+  /** Stops receiving the machine's earlier feed. Called only after the new feed has passed its checks. */
   makeRoom(): Promise<void>;
-  /** Stores the place before the share is accepted. After a failure, the machine then counts, and a withdrawal still ends it. */
+  /**
+   * Records the machine before its share is accepted.
+   * If accepting then fails, the machine still counts towards the customer's limit, and withdrawing the invitation still ends it.
+   */
   reserve(): Promise<void>;
 }
 
-/** Returns why the machine does not join, or null if it has. Safe to repeat. */
+/** Adds the machine to the fleet. Returns null on success, or the cause of the refusal. Safe to repeat. */
 export function joinMachine(context: CustomerContext, joining: Joining, caller: CallContext): Promise<RefusalCause | null> {
   return checkAndAdd(context, joining, caller).catch((error: unknown) => {
     const cause = isAppError(error) ? causeOfError[error.code] : undefined;

@@ -1,4 +1,8 @@
-/** The document of one invitation to a fleet, in the maker's home (docs/spec/invited-fleets.md). */
+/**
+ * Defines what a machine maker stores about one invitation of a customer to a fleet: the invitation's settings, the customer's latest
+ * status messages (letters), and one slot for each of the customer's machines.
+ * A slot outlives a single feed, so a new feed can continue a machine under the same name (docs/spec/invited-fleets.md).
+ */
 import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
@@ -9,12 +13,13 @@ import { sentSchema } from '../../market/fleet-letters.ts';
 const placeSchema = z.strictObject({
   /** The customer's name for the machine. */
   name: z.string(),
-  /** The listings of its feeds, oldest first, and the share of the newest. */
+  /** The listing ids of the machine's feeds, oldest first. `shareId` belongs to the newest feed. */
   listings: z.array(hexOfLength(32)),
   shareId: hexOfLength(8),
   /**
-   * `free`: the newest share is not accepted, so a feed can take the place. `removed`: the maker has left that share.
-   * `earlier`: it has joined only under a withdrawn file, perhaps a stolen one, and does not count.
+   * `free`: the newest share is not accepted, so a feed can take the slot.
+   * `removed`: the maker has left that share.
+   * `earlier`: the machine joined only under a withdrawn, perhaps stolen, invitation, and does not count towards the limit.
    */
   state: z.enum(['joined', 'free', 'removed', 'earlier']),
 });
@@ -22,10 +27,10 @@ export type StoredPlace = z.infer<typeof placeSchema>;
 
 const customerSchema = z.strictObject({
   version: z.literal(1),
-  /** Names the fleet. */
+  /** Identifies the fleet. */
   tableId: hexOfLength(32),
   name: z.string(),
-  /** Counts this customer's invitations. Only the highest is shown. */
+  /** Numbers the invitations to the same customer, from 1. Only the newest invitation is shown. */
   number: z.int(),
   key: hexOfLength(32),
   invitedAtMs: z.int(),
@@ -33,10 +38,10 @@ const customerSchema = z.strictObject({
   terms: hexOfLength(32).nullable(),
   admissionId: z.string().nullable(),
   ...makerLetterSchema.pick({ bound: true, secondUses: true, machinesMax: true }).shape,
-  /** The newest letter of the bound pseudonym, and of each of its delegates. */
+  /** The newest letter of the pseudonym to which the invitation is bound, and of each delegate (gateway) that writes for it. */
   letters: z.array(z.strictObject({ author: hexOfLength(20), serial: z.int(), machines: customerLetterSchema.shape.machines })),
   places: z.array(placeSchema),
-  /** By the id of the share. */
+  /** Why machines were refused, by share id. */
   refusals: z.record(z.string(), z.enum(refusalCauses)),
   /** The mailbox's state when it was last read. Null if this home has written since. */
   mailboxState: hexOfLength(16).nullable(),

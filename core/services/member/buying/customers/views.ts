@@ -1,4 +1,7 @@
-/** Describes a maker's customer and its machines. */
+/**
+ * Builds what the app and the command line show a machine maker about one invited customer: the state of the invitation, and the state of
+ * each machine that the customer has offered to the maker's fleet.
+ */
 import type { CustomerMachineView, CustomerView } from '../../../../operations/invited-fleets.ts';
 import { makerCode, nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
@@ -9,7 +12,8 @@ export function describeCustomer(customer: Customer): CustomerView {
   const { record, invitation, invitationId, obstacle } = customer;
   const { name, invitedAtMs, machinesMax, terms, admissionId, bound, secondUses } = record;
   const offered = offeredMachines(record);
-  // The machines of an earlier invitation, or those that a restored customer has lost.
+  // Known machines that the customer does not offer now.
+  // They came with an earlier invitation, or the customer lost them by restoring a backup.
   const others = record.places.filter((place) => !offered.some((machine) => nameKey(machine.name) === nameKey(place.name)));
   const machines: CustomerMachineView[] = [
     ...offered.map((machine) => describeMachine(customer, machine)),

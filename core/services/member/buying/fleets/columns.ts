@@ -1,4 +1,7 @@
-/** Adds a column to a fleet's template. It is optional and comes last, so the table keeps its id and every feed still fits. */
+/**
+ * Adds a column to an existing fleet. A fleet collects the feeds of many machines in one table, and its template lists the columns that
+ * these feeds must have. A new column is optional and comes last, so the table keeps its id, and feeds without the column still fit.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { requiredColumns } from '../../../../adapters/export/growing/shapes.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -13,7 +16,7 @@ import { misfitIn } from '../subscriptions/fleet-rules.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { subscriptionsOf } from './machines.ts';
 
-/** Returns the template itself if it has this column already. @throws AppError `FLEET_INVALID` */
+/** Returns the template with the column appended, or the same object if it already has this column. @throws AppError `FLEET_INVALID` */
 export function withColumn(template: Template, { title: typed, unit: spelling, kind, take }: AddedColumn): Template {
   const title = typed.normalize().trim();
   if (title === '') throw cannotBuy('FLEET_INVALID', say`The column needs a title.`);
@@ -35,7 +38,7 @@ export function withColumn(template: Template, { title: typed, unit: spelling, k
   const column = { title, unit, kind, ...(take && { take }), optional: true as const };
   if (template.columns.some((known) => isDeepStrictEqual(known, column))) return template;
   try {
-    // Owners get the template as a file, so it must pass the checks of one.
+    // Owners get the template as a file, so write it and read it back to run the same checks as they will.
     return readTemplate(templateText({ ...template, columns: [...template.columns, column] }));
   } catch (error) {
     if (!isAppError(error, 'TEMPLATE_INVALID')) throw error;
@@ -50,7 +53,10 @@ export function hasGrownFrom(template: Template, original: Template): boolean {
   return requiredColumns(template.columns).length <= count && isDeepStrictEqual(before, original);
 }
 
-/** A feed may have the new column already, but with another unit or rule. Its periods would then leave the fleet. */
+/**
+ * Throws `FLEET_INVALID` if a feed that fits the fleet now would not fit the new template. This happens if the feed already has the new
+ * column, but with another unit or rule for intervals. Its data would then be excluded from the fleet.
+ */
 export function requireStillFitting(subscriptions: Subscriptions, fleet: FleetRecord, template: Template): void {
   if (template === fleet.template) return;
   for (const machine of fleet.machines)

@@ -1,4 +1,8 @@
-/** Handles the operations on fleets (docs/spec/fleets.md). Their subscriptions do all buying and writing. */
+/**
+ * Handles a buyer's operations on fleets. A fleet collects the feeds of many similar machines in one table, and its template defines the
+ * columns that they share. This class manages the fleets' settings and lists of machines. Each machine's subscription buys the data and
+ * writes it into the table (docs/spec/fleets.md).
+ */
 
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../../../base/bytes.ts';
@@ -53,7 +57,8 @@ export class Fleets implements Feature<'fleet.'> {
     'fleet.remove': async (request, caller) => {
       const machine = requireMachine(this.#require(request.name), request.machine);
       if (machine.customer !== undefined) await this.#keepOut(request.name, machine, caller);
-      // The machine's invitation would subscribe again later. Remove it before taking the mutex, for which it may be waiting.
+      // Remove the machine's invitation, which would otherwise subscribe again later.
+      // Do so before taking the mutex, because the invitation may be waiting for it.
       await this.#context.invitations.leave(machine.listingId, caller);
       return this.#change(request.name, () => this.#remove(request, caller));
     },
@@ -75,7 +80,10 @@ export class Fleets implements Feature<'fleet.'> {
       }),
   };
 
-  /** Does what `fleet.add` does, also for an invited machine. The caller must not hold the subscriptions' mutex. */
+  /**
+   * Checks a feed and stores it as a machine of the fleet. Used by `fleet.add`, and for the machines of invited customers.
+   * The caller must not hold the subscriptions' mutex.
+   */
   addMachine(choice: MachineChoice): Promise<Machine> {
     return this.#subscriptions.mutex(async () => {
       const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, choice);
@@ -85,7 +93,10 @@ export class Fleets implements Feature<'fleet.'> {
     });
   }
 
-  /** Gives a table without deliveries the check columns, because no program reads it yet. Returns whether the fleet has them. */
+  /**
+   * Turns on the columns with check results if the fleet's table is still empty, because no program depends on its layout yet.
+   * Returns whether the fleet now has these columns.
+   */
   addCheckColumnsIfNew(name: string): Promise<boolean> {
     return this.#subscriptions.mutex(async () => {
       const fleet = this.#require(name);
@@ -106,7 +117,7 @@ export class Fleets implements Feature<'fleet.'> {
     return fleetView(this.#context, this.#require(name));
   }
 
-  /** Repeating the command with the same template and table is no error, also after a column was added. */
+  /** Creates a fleet. Repeating the command with the same template and table is not an error, even if a column has been added since. */
   async #create(request: RequestOf<'fleet.create'>): Promise<void> {
     const { name } = request;
     const template = await this.#templateOf(request);

@@ -1,4 +1,8 @@
-/** Finds the machines that get no offer, because their owner waits until a first one is bought (rule O4 in docs/spec/listings.md). */
+/**
+ * Explains why some machines of a fleet deliver nothing. Until a buyer has paid an owner a feed's price at least once, the owner keeps only
+ * one offer open for that buyer (rule O4 in docs/spec/listings.md). If the buyer's program does not buy that offer, the owner's other
+ * machines get no offers. This file finds such machines for the fleet's view.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import { openOffers, refusalOf } from '../../../../sharing/listings/buyer-rules.ts';
 import { hasPaidFor } from '../../../../sharing/listings/owner-rules.ts';
@@ -22,7 +26,10 @@ function isStuck({ subscription, snapshot }: Viewed): boolean {
   );
 }
 
-/** Returns, by the name of each machine that waits, the name of the one that holds it up. A confirmed share waits for no other. */
+/**
+ * Maps the name of each blocked machine to the name of the machine whose unbought offer blocks it.
+ * Feeds that are shared with a confirmed partner are never blocked in this way.
+ */
 export async function holdUps(machines: readonly Supplier[], paidAmounts: PaidAmounts): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   const byPair = Map.groupBy(machines, ({ subscription: { record } }) => `${record.pseudonymIndex} ${record.owner}`);

@@ -1,4 +1,8 @@
-/** Sums up a machine's last 30 days. Counting periods is slow, so the figures are cached until one of their inputs changes. */
+/**
+ * Computes the figures that a fleet's view shows for one machine's last 30 days: how many periods (the time spans in which a feed is
+ * delivered) have arrived, and which had a finding, such as readings outside their limits.
+ * Counting periods is slow, so the figures are cached until one of their inputs changes.
+ */
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { FleetMachineView } from '../../../../operations/fleets.ts';
 import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
@@ -22,7 +26,7 @@ interface Counted extends Omit<LastMonth, 'findings'> {
 
 const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: Counted }>();
 
-/** `viewed` has the machine's subscriptions, newest first. */
+/** Returns the figures of one machine. `viewed` holds the machine's subscriptions with their snapshots, newest first. */
 export async function lastMonthOf(member: Member, viewed: readonly Viewed[]): Promise<LastMonth> {
   const [newest] = viewed;
   if (newest === undefined) return { deliveredPercent: null, metTemplate: null, findings: [], lastArrivalMs: null };
@@ -89,7 +93,10 @@ function deliveredPercent({ subscription, snapshot }: Viewed, viewed: readonly V
   return delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
 }
 
-/** The program confirms a delivery as soon as it has checked it, and the chain has the time of that payment. */
+/**
+ * Returns when the newest delivery arrived.
+ * The time of its payment on the chain is used, because the program pays as soon as it has checked a delivery.
+ */
 async function lastArrivalMs({ participant }: Member, viewed: readonly Viewed[]): Promise<number | null> {
   const latest = viewed.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
   const paidSeconds = await participant.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));

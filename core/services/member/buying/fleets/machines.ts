@@ -1,4 +1,7 @@
-/** Finds fleets and machines by name, and decides whether a feed may become a machine. */
+/**
+ * Looks up a buyer's fleets and their machines by name, and checks whether a feed may be added to a fleet. A fleet collects many feeds in
+ * one table, in which each feed appears as a named machine. A feed must fit the fleet's template, and can belong to only one machine.
+ */
 
 import { knownAs } from '../../../../adapters/export/growing/refusals.ts';
 import { folded, type GrowingTarget, type Holdings } from '../../../../adapters/export/growing/shapes.ts';
@@ -21,7 +24,7 @@ import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 
-/** No operation has `customer`. Only the code that has checked a customer's invitation sets it. */
+/** A request to add a machine. Users cannot pass `customer`: only the code that has checked a customer's invitation sets it. */
 export type MachineChoice = RequestOf<'fleet.add'> & { readonly customer?: string };
 
 export function findByName<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
@@ -62,7 +65,10 @@ export async function readFeed({ participant }: Member, { all }: Subscriptions, 
   return { listing, owner, subscribed, buying };
 }
 
-/** A fleet that is created again continues its table, so a feed must use its earlier name. Only warns if the table is unreadable. */
+/**
+ * Throws if the fleet's table already holds this feed under another machine name.
+ * This can happen because a fleet that is created again continues its old table. If the table is unreadable, only a warning is returned.
+ */
 async function compareWithTable({ participant }: Member, target: GrowingTarget) {
   let holdings: Holdings;
   try {
@@ -79,7 +85,7 @@ async function compareWithTable({ participant }: Member, target: GrowingTarget) 
   return { lastOfOtherFeeds, warnings: [] };
 }
 
-/** Returns the highest period that these subscriptions have paid for, or -1. It may still be on its way to the table. */
+/** Returns the highest period that these subscriptions have paid for, or -1. That period may not be written to the table yet. */
 async function lastPaidOf(subscriptions: readonly Subscription[]): Promise<number> {
   let highest = -1;
   for (const subscription of subscriptions) {
@@ -143,7 +149,8 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
   const table = await compareWithTable(member, target);
   warnings.push(...table.warnings);
 
-  // A free feed may fill the gaps that an earlier one has left. One with a price cannot skip single periods, so it starts after them all.
+  // Choose where a replacement feed starts. A free feed may fill the gaps of the earlier feeds.
+  // A paid feed cannot skip single periods, so it starts after their last period.
   const next = 1 + Math.max(table.lastOfOtherFeeds, await lastPaidOf(earlier.flatMap((other) => subscriptions.ofListing(other))));
   const needed = listing.price !== '0' && next > listing.feed.firstPeriod ? next : undefined;
   const firstPeriod = isKnownFeed ? known.firstPeriod : needed;

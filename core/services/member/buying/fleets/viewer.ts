@@ -1,4 +1,7 @@
-/** Builds the viewer of one machine. It has the columns of the fleet's template, and the data of the machine's deliveries. */
+/**
+ * Builds the `Viewer` that supplies the app's chart for one machine of a fleet. The series come from the fleet's template, which lists the
+ * columns that all its machines share. The data comes from the periods that the machine's subscriptions have received.
+ */
 import type { Chunk, Series } from '../../../../adapters/viewer/subject.ts';
 import { Viewer } from '../../../../adapters/viewer/viewer.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -10,7 +13,10 @@ import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { misfitIn } from '../subscriptions/fleet-rules.ts';
 import { deliveredChunks } from '../subscriptions/viewer.ts';
 
-/** `viewed` has the machine's subscriptions, newest first. As in an export, the oldest one that has a period supplies it. */
+/**
+ * `viewed` holds the machine's subscriptions, newest first.
+ * If several have received the same period, the oldest subscription supplies it, as in an export.
+ */
 export function machineViewer(participant: ReadingHome, { template, tableId }: FleetRecord, viewed: readonly Viewed[]): Viewer {
   const { folders } = participant;
   const listings: Listing[] = [];
@@ -20,7 +26,7 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
     if (fleet === undefined || misfitIn(fleet, listing) !== null) continue;
     listings.push(listing);
     const summaries = folders.periodSummaries('received', listing.listingId);
-    // The table refuses a period that was bought under weaker conditions than the template's.
+    // Omit the periods that the fleet's table refuses, such as those bought under weaker conditions than the template's.
     const accepted = deliveredChunks(participant, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
     for (const chunk of accepted) byPeriod.set(chunk.number, { ...chunk, summaries });
   }
@@ -30,12 +36,15 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
     zone: template.cadence.zone,
     series: templateSeries(template, listings),
     chunks: [...byPeriod.values()].sort((left, right) => left.number - right.number),
-    // Each chunk names the folder of its feed, so this one is never created.
+    // This default folder is never created, because each chunk names the summary folder of its own feed.
     summaries: folders.periodSummaries('received', tableId),
   });
 }
 
-/** A series has no promised interval if the machine's feeds disagree about it. The viewer then measures the interval. */
+/**
+ * Returns one series for each column of the template.
+ * If the machine's feeds promise different intervals between readings, the series has no promised interval, and the viewer measures it.
+ */
 function templateSeries({ columns, promise, cadence }: Template, listings: readonly Listing[]): Series[] {
   return columns.map(({ kind, title, unit, intervalMs }, place) => {
     const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[place] ?? intervalMs));

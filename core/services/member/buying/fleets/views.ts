@@ -1,4 +1,8 @@
-/** Builds the views of a fleet and its machines. They come from the subscriptions' books, so no delivery's data is read. */
+/**
+ * Builds what the app and the command line show about a fleet (many machines' feeds in one table): each machine's health, deliveries and
+ * costs, and the totals.
+ * The figures come from each subscription's books, which are its record of offers and payments, so no delivered data has to be read.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -82,7 +86,7 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
 function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): Promise<View> {
   const { index } = member.participant;
   const readAll = async () => {
-    // Catching up wakes the subscriptions that have changed.
+    // Update the chain index first. This wakes the subscriptions that new blocks affect.
     await index.revision();
     return read();
   };
@@ -168,7 +172,7 @@ async function describeMachine(context: FleetContext, reading: MachineReading, h
   const { books } = snapshot;
   const budget = limitsOf(snapshot).budget ?? 0n;
   const left = budget - books.paidWei(subscriptionId) + uncountedWei(snapshot);
-  // A customer has compared the maker's code instead.
+  // Show no partner code for an invited customer's machine, because that customer has compared the maker's code instead.
   const hasCode = customer === null && holdsFeed(snapshot);
   const isPaying = !snapshot.subscribed.isFree && holdsFeed(snapshot);
   return {
@@ -205,6 +209,7 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
+/** Returns a machine's rank in the list, from 0 (stopped and needs attention) to 4 (ended). */
 function rankOf({ health, needsAttention, warnings, heldUpBy }: FleetMachineView): number {
   if (needsAttention) return health.needsAttention && health.state === 'stopped' && health.cause !== 'not-running' ? 0 : 1;
   if (health.cause === 'ended') return 4;

@@ -1,4 +1,9 @@
-/** Runs one accepted invitation. It waits for the membership, then orders or subscribes, and notices when the owner ends the share. */
+/**
+ * The background work for one invitation to a share that this member has accepted.
+ * A share is a dataset or feed that an owner gives to a chosen partner, and this code runs on the partner's side.
+ * It waits until the home has joined the network, and then orders the dataset or subscribes to the feed.
+ * It also rereads the owner's signed listing, to learn whether the owner has confirmed this partner or ended the share.
+ */
 import { mkdir } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
@@ -70,7 +75,10 @@ export class Invitation {
   #readVersion = 0;
   /** The state and the number of deliveries after the last round. Windows are notified when it changes. */
   #lastProgress = '';
-  /** Cached, because checking a mandate takes milliseconds and a fleet's page shows many codes. */
+  /**
+   * The code that the partner reads to the owner by phone.
+   * It is cached, because computing it for a delegate checks a signature, which takes milliseconds, and a fleet's page shows many codes.
+   */
   #code: string | undefined;
 
   constructor(member: Member, buying: Buying, record: InvitationRecord) {
@@ -110,7 +118,7 @@ export class Invitation {
     this.task.wake();
   }
 
-  /** The caller must hold the task's mutex. */
+  /** Stores a change to the invitation's record. The caller must hold the task's mutex. */
   async save(change: Partial<InvitationRecord>): Promise<void> {
     const record = { ...this.record, ...change };
     await this.#member.participant.documents.save(invitationDocument(record.share.shareId), record);
@@ -176,7 +184,7 @@ export class Invitation {
     }, unknown);
   }
 
-  /** Takes the next steps, and returns the pause before the next round. */
+  /** Does the pending work. Returns the milliseconds until the next round, or null once the owner has ended the share. */
   async round(caller: CallContext): Promise<number | null> {
     const { participant, changed, throttles } = this.#member;
     if (!(await this.#isMember())) return PAUSE_MS.joining;
@@ -195,7 +203,8 @@ export class Invitation {
     if (summary !== this.#lastProgress) changed('shares');
     const isNewDelivery = summary !== this.#lastProgress && (progress.delivered ?? 0) > 0;
     this.#lastProgress = summary;
-    // Only the listing says how the owner has confirmed this partner, and the next pause can be long.
+    // Data has arrived, so reread the listing now: only the listing says how the owner has confirmed this partner, and the next pause can
+    // be long.
     if (isNewDelivery && this.record.audience === 'unconfirmed') await this.refresh();
     if (this.record.isEnded) return null;
     return isOver(progress) ? PAUSE_MS.over : this.#pauseMs;
@@ -264,13 +273,19 @@ export class Invitation {
     return this.#buying.subscriptions.ofListing(share.listingId).find(({ subscriptionId }) => subscriptionId === askedWith);
   }
 
-  /** A fleet can have hundreds of machines, so their invitations wait for {@link noteVersion}. */
+  /**
+   * The pause between two reads of the listing.
+   * A fleet can have hundreds of machines, so their invitations poll rarely, and rely on {@link noteVersion} to wake them.
+   */
   get #pauseMs(): number {
     if (this.#subscription?.record.fleet !== undefined) return PAUSE_MS.machine;
     return confirmationOf(this.record) !== 'none' || !this.#lastProgress.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
   }
 
-  /** Returns whether the home has a pseudonym. A single command enrols the first one here; a running program has a task for that. */
+  /**
+   * Returns whether the home has an enrolled pseudonym.
+   * A one-off command tries to enrol the first pseudonym here, while a long-running program has a separate task for that.
+   */
   async #isMember(): Promise<boolean> {
     const { participant } = this.#member;
     if (participant.pseudonyms.length > 0) return true;
@@ -309,7 +324,8 @@ export class Invitation {
     const table = subscriptions.fleets.destinationOf(share.listingId) === undefined ? destination : {};
     const request = { ...accepted, ...limits, ...table, payAgain: share.price === '0' };
     const { subscriptionId } = await subscriptions.handlers['subscription.add'](request, caller);
-    // The subscription owns `keepDays` now. Without it in the record, accepting the invitation again cannot bring back an old limit.
+    // The subscription stores `keepDays` from now on.
+    // Remove it here, so that accepting the invitation again cannot bring back an old limit.
     await this.save({ askedWith: subscriptionId as Hex, destination: { ...destination, keepDays: undefined } });
   }
 
@@ -349,7 +365,10 @@ export class Invitation {
     return { ...facts, state: delivered > 0 ? 'receiving' : 'waiting', offer: openOffers(snapshot).length > 0 ? 'open' : sold };
   }
 
-  /** Saves a delivered dataset. A path without a format's extension is a folder. The owner chose the title, so no file is replaced. */
+  /**
+   * Exports a delivered dataset to the path that the user chose. A path without a known file extension is treated as a folder, and the file
+   * is named after the share's title. An existing file is never replaced, because the owner controls that title.
+   */
   async #writeDataset(offerId: string, { signal }: CallContext): Promise<void> {
     const { destination, savedAs, share } = this.record;
     const { path: into } = destination;

@@ -1,4 +1,9 @@
-/** Handles a partner's operations on shares, and runs the accepted invitations (docs/spec/shares.md). */
+/**
+ * Handles the operations with which a member accepts, lists and removes invitations to shares. A share is a dataset or feed that an owner
+ * gives to one chosen partner, and this is the partner's side. Each accepted invitation is stored and gets a background task, which fetches
+ * the data. An invitation can also be handed over to a delegate, a separate home that works for the member on an unattended computer
+ * (docs/spec/shares.md).
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -56,7 +61,8 @@ export class Invitations implements Feature<'invitation.'> {
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
     'invitation.list': (request, { isCommand }) => {
-      // A partner who tells the owner its code after a confirmation by name waits at the share's page.
+      // Also refresh a single share for which the owner has confirmed this partner only by name.
+      // The user may be watching its page while the owner confirms the code.
       const isAwaited = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
       return mapConcurrently(this.#listed(request), 4, (each) => (isCommand || isAwaited(each) ? refreshedView(each) : each.view()));
     },
@@ -83,7 +89,10 @@ export class Invitations implements Feature<'invitation.'> {
     return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
   }
 
-  /** Like {@link codeOf}, for a sealed share. Its code stays after the confirmation, because the true owner may still ask for it. */
+  /**
+   * Like {@link codeOf}, but for a sealed (end-to-end encrypted) share.
+   * This code stays visible after the confirmation, because the true owner may still ask for it.
+   */
   sealedCodeOf(subscriptionId: Hex): string | null {
     return this.#all.find(({ record }) => record.askedWith === subscriptionId && record.share.sealed)?.code ?? null;
   }
@@ -96,7 +105,10 @@ export class Invitations implements Feature<'invitation.'> {
     });
   }
 
-  /** Call it when listings have left a fleet. Their invitations must then look for new versions themselves. */
+  /**
+   * Wakes the invitations to these listings.
+   * Call this when the listings are removed from a fleet, because their invitations must then poll for new versions themselves.
+   */
   wake(listingIds: readonly Hex[]): void {
     for (const { record, task } of this.#all) if (listingIds.includes(record.share.listingId)) task.wake();
   }
@@ -160,7 +172,10 @@ export class Invitations implements Feature<'invitation.'> {
     return invitation;
   }
 
-  /** Returns the stored invitation that `share` repeats. Anybody can copy a share's id into the invitation to another listing. */
+  /**
+   * Returns the stored invitation for the same share, if any. An equal id is not enough, because anybody can copy it into an invitation to
+   * another listing. On such a conflict, the stored invitation is removed, or an error is thrown if it is in use.
+   */
   async #sameInvitation(share: InvitedShare, caller: CallContext): Promise<Invitation | undefined> {
     const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
     if (known === undefined) return undefined;
@@ -213,11 +228,14 @@ export class Invitations implements Feature<'invitation.'> {
     return share;
   }
 
-  /** Refuses a mandate that this delegate's member has not signed. The home would show a stranger's code, which the owner would confirm. */
+  /**
+   * Checks that the invitation's mandate (the permission for a delegate to use it) was signed by this delegate's own member.
+   * Otherwise the home would show a stranger's code, and the owner would confirm that stranger.
+   */
   async #requireOwnMandate({ key, mandate }: InvitedShare): Promise<void> {
     if (mandate === undefined) return;
     const { documents, delegate } = this.#member.participant;
-    // A delegate of 0.1.0 knows only its payout address, which by default is its funder.
+    // A delegate created by version 0.1.0 knows only its payout address, which by default is the pseudonym that funds it.
     const [funder = delegate?.payout] = await predecessorsIn(documents);
     if (principalOf(key, mandate.delegate, mandate.signature) === funder) return;
     throw shareError(
@@ -227,7 +245,10 @@ export class Invitations implements Feature<'invitation.'> {
     );
   }
 
-  /** Signs the invitation over to a delegate. The pseudonym that funds the delegate signs, because the delegate knows no other. */
+  /**
+   * Returns the invitation with a mandate that lets a delegate use it.
+   * The pseudonym that funds the delegate signs, because the delegate knows no other pseudonym of the member.
+   */
   async #handOver({ share, consent, destination }: InvitationRecord, delegate: Hex) {
     const { participant } = this.#member;
     const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');

@@ -1,4 +1,8 @@
-/** Reads the listing that a buyer orders or subscribes to, and compares it with what the buyer has accepted. */
+/**
+ * Checks a listing (a dataset or feed with a price) just before the buyer orders it or subscribes to it.
+ * The owner can change a listing at any time, so its current price, version and terms are compared with those that the user has accepted.
+ * The file also has small helpers that orders and subscriptions share.
+ */
 import type { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -20,7 +24,10 @@ import type { Member } from '../../work/member.ts';
 
 type Accepted = z.infer<typeof acceptedListing>;
 
-/** @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE`, `OWNER_NAME_DIFFERS` */
+/**
+ * Returns the current listing if it is still on sale and matches what the user has accepted.
+ * @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE`, `OWNER_NAME_DIFFERS`
+ */
 export async function readAcceptedListing(member: Member, accepted: Accepted, signal: AbortSignal): Promise<KnownListing> {
   const { participant } = member;
   requireUpgraded(participant);
@@ -75,7 +82,10 @@ export async function isRevoked({ participant }: Member, owner: Hex): Promise<bo
   return (await participant.chain.entity(owner))?.revoked === true;
 }
 
-/** Returns the terms for a request. The owner answers only a request with the listing's price and proofs, and no exclusivity (O1, O2). */
+/**
+ * Returns the terms of the request that orders a listing.
+ * The owner answers only a non-exclusive request that has the listing's price and kind of proof (rules O1 and O2).
+ */
 export function termsFor({ price, everyReading }: Listing, deadline: number): StoredTerms {
   return { price: String(chainPrice(price)), deadline, exclusiveUntil: 0, everyReading };
 }

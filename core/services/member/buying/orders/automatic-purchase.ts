@@ -1,4 +1,8 @@
-/** The steps of a purchase that an order or a subscription takes by itself. Each runs as a job of the agenda. */
+/**
+ * The purchase steps that orders and subscriptions run without asking the user: checking the buying rules just before a transaction is
+ * signed, receiving the data, and fetching data that is paid but missing from this home.
+ * Each purchase runs as a job of the agenda, the member's queue of background jobs.
+ */
 
 import { finalNonce } from '../../../../adapters/chain/final-nonce.ts';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -16,7 +20,11 @@ import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
-/** Returns a guard for signing. It calls `refusal` only once the index has every earlier transaction of the account (rule B9). */
+/**
+ * Returns a check to run just before a transaction is signed.
+ * The check waits until the chain index has all earlier transactions of the account (rule B9), and then calls `refusal`.
+ * It throws `RULE_OBJECTS` if `refusal` gives a reason, and otherwise returns the nonce to sign with.
+ */
 export function signingGuard(
   { participant }: Member,
   account: Hex,
@@ -31,12 +39,18 @@ export function signingGuard(
   };
 }
 
-/** Rethrows any error but a guard's refusal. A refusal means that the chain has changed, so the next round decides again. */
+/**
+ * Swallows the refusal of a {@link signingGuard}, and rethrows any other error.
+ * A refusal means that the chain has changed, so the next round decides again.
+ */
 export function ignoreRefusal(error: unknown): void {
   if (!isAppError(error, 'RULE_OBJECTS')) throw error;
 }
 
-/** Receives and checks a purchase, and confirms it if it passes. Buys only with a `rule`. */
+/**
+ * Receives and checks a purchase, and confirms it if it passes.
+ * An offer that is still open is bought only if a `rule` is given and allows it.
+ */
 export function runPurchase({ agenda }: Member, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
   // `isCommand` makes the agenda throw every error, and drop a failed job unless money is locked.
   return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
@@ -53,7 +67,10 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
   return offer !== null && isServed(offer, await trade.timeSeconds());
 }
 
-/** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (rule B12). */
+/**
+ * Fetches the data of a paid purchase that this home lacks.
+ * This happens if another computer bought it, or if it failed the check here and the judges found it correct (rule B12).
+ */
 export async function fetchPaid(member: Member, offerId: string, caller: Caller): Promise<void> {
   const { participant } = member;
   const stored = () => loadPurchase(participant, offerId);
@@ -62,13 +79,16 @@ export async function fetchPaid(member: Member, offerId: string, caller: Caller)
     await saveUsedNonces(member, offerId, caller.signal);
     if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
     const work = await stored();
-    // Removing only the record restarts the purchase. Its other documents, such as the owner's name at payment, must stay.
+    // Remove the purchase's record to restart it. Its other documents, such as the owner's name at payment, must stay.
     if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
     await runPurchase(member, offerId, caller);
   });
 }
 
-/** Records the nonces that another computer has used. After a restore of the network, this home must use them up too (rule L4). */
+/**
+ * Records the transaction nonces that another computer has used for this account.
+ * If the network is restored from a backup, this home must use up those nonces too (rule L4).
+ */
 async function saveUsedNonces({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
   const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
   if (offer === null) return;
@@ -79,8 +99,9 @@ async function saveUsedNonces({ participant: { index, trade, memory } }: Member,
 export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged. It is not used.`;
 
 /**
- * Returns why the home lacks the checked data of a paid or kept purchase, or null if it has the data.
- * A forged chain can show any earlier purchase as a delivery, so every use of sealed data checks `sealedFor` here.
+ * Returns why the home lacks the checked data of a purchase, or null if it has the data. The purchase is either paid or kept (received, but
+ * its sale was lost in a restore of the network). For sealed data, this also checks that the owner signed it for `sealedFor`, because a
+ * forged chain could present any earlier purchase as this delivery.
  */
 export async function whyAbsent(participant: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
   const work = await loadPurchase(participant, offerId);

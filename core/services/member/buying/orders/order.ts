@@ -1,6 +1,7 @@
 /**
- * An order of a listed dataset: one open request, and a rule that buys one offer for it (docs/spec/subscriptions.md).
- * Its state is read from the chain, so a restored backup buys nothing twice.
+ * Carries out a buyer's order of one listed dataset. The order publishes a request on the chain, waits for the owner's offer, buys it
+ * automatically if it matches the listing, and then closes the request (docs/spec/subscriptions.md). The order's state is always read from
+ * the chain, so a home that was restored from a backup does not buy twice.
  */
 
 import { isAppError } from '../../../../base/app-error.ts';
@@ -69,7 +70,10 @@ export class Order {
     };
   }
 
-  /** Returns the dataset's purchase if a restore of the network has lost it, and why its data cannot be used. */
+  /**
+   * Finds a purchase of this order whose data has arrived, but whose sale was lost when the network was restored from a backup.
+   * `reason` says why that data cannot be used, or is null.
+   */
   async kept(): Promise<{ readonly offerId: string; readonly reason: LocalizedText | null } | undefined> {
     const { participant } = this.#member;
     const { listing } = this.record;
@@ -125,7 +129,10 @@ export class Order {
     return needsApproval(listing) ? awaitsApproval : say`The owner must be online.`;
   }
 
-  /** Only stores the cancellation, so nothing is bought even while the request cannot be closed. The next round closes it. */
+  /**
+   * Stores the cancellation without using the network, so buying stops even while the request cannot be closed.
+   * The next round closes the request.
+   */
   cancel(): Promise<void> {
     return this.#save({ isCancelled: true });
   }
@@ -144,7 +151,7 @@ export class Order {
     const { participant } = this.#member;
     const requestId = this.#newestRequest;
     const isOnChain = (await participant.trade.request(requestId)) !== null;
-    // A backup may hold the draft of a request that was published later.
+    // Ask the chain and the outbox instead of the stored request, because a restored backup may show a published request as a draft.
     if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
     if (this.record.successors !== undefined) {
       // Close the earlier requests first, so that a restored backup which knows only those buys nothing.
@@ -154,7 +161,7 @@ export class Order {
     await publishRequest(participant, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
   }
 
-  /** Takes the next steps. Returns null if the order has come to its end. */
+  /** Does the pending work. Returns the milliseconds until the next round, or null once the order has ended. */
   async round(caller: Caller): Promise<number | null> {
     const member = this.#member;
     const { participant, agenda, changed } = member;
@@ -241,5 +248,7 @@ export class Order {
 const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
 export const awaitsApproval = say`The owner must approve you, and must be online.`;
 const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;
-/** No judge can check sealed data. */
+/**
+ * Returns the message for data that failed its check. For sealed data it does not mention the judges, because they cannot read such data.
+ */
 export const failedCheckOf = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);

@@ -1,4 +1,7 @@
-/** Handles the operations on orders of listed datasets, and runs the orders in the background. */
+/**
+ * Handles the operations that place, list and cancel orders. An order buys one listed dataset: it publishes a request, and automatically
+ * buys the owner's offer for it. The owner may be offline for a while, so each order is stored and continues as a background task.
+ */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { poll } from '../../../../adapters/system/polling.ts';
@@ -22,7 +25,7 @@ import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
 import { failedCheckOf, Order } from './order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
-/** How often an order takes a round while the user waits. */
+/** How often an order is polled while the user waits for it. */
 const waitingPace = { everyMs: 250, mostMs: 2000 };
 
 export async function openOrders(member: Member): Promise<Orders> {
@@ -137,7 +140,10 @@ async function draftOrder({ participant }: Member, known: KnownListing, pseudony
   return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
 }
 
-/** Finds a bought order that only the chain knows, as after a restore. Its record has the version under which it was bought. */
+/**
+ * Searches the chain for an already bought order of this listing that the home has no record of, for example after a restore from a backup.
+ * Returns a record with the version of the listing that was bought.
+ */
 async function adoptOrder(member: Member, link: string, newest: KnownListing, stored: readonly Order[]): Promise<OrderRecord | undefined> {
   const { participant } = member;
   const { index, pseudonyms } = participant;
@@ -165,7 +171,7 @@ async function isStillGood({ participant }: Member, offerId: string): Promise<bo
   });
 }
 
-/** Publishes the order, and takes its steps while the user waits. */
+/** Publishes the order's request, and then advances the order until it ends or `waitSeconds` have passed. */
 async function place(order: Order, waitSeconds: number, caller: Caller): Promise<OrderView> {
   const { task } = order;
   // A user who sees the order fail may buy elsewhere, so cancel it. An offer that is already bought still finishes.
@@ -180,7 +186,7 @@ async function place(order: Order, waitSeconds: number, caller: Caller): Promise
   };
   if (waitSeconds > 0)
     await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {
-      // For a window, the background work tries again, and the order shows the blocking error.
+      // Only a command cancels the order. In the app, the background task retries, and the order shows the error.
       if (caller.isCommand) await giveUp(error);
     });
   return order.view();

@@ -1,4 +1,7 @@
-/** Defines the document in which a home stores an order. The order's state is not in it, because the chain has that. */
+/**
+ * Defines the document in which a buyer's home stores an order, the automatic purchase of one listed dataset. The document holds the
+ * accepted listing and the ids of the order's requests. The order's progress is not stored, because it is read from the chain.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -17,9 +20,9 @@ export const acceptedShape = {
 const orderRecordSchema = z.strictObject({
   version: z.literal(1),
   ...acceptedShape,
-  /** The first request, which names the order. */
+  /** The id of the order's first request, which also serves as the order's id. */
   requestId: hexOfLength(32),
-  /** The requests that have replaced it on later markets, oldest first. */
+  /** The requests that replaced the first one when the order moved to a newer market contract, oldest first. */
   successors: z.array(hexOfLength(32)).max(MARKETS_MAX).exactOptional(),
   deadline: z.int(),
   isCancelled: z.boolean(),

@@ -1,4 +1,8 @@
-/** Drafts the request by which an order moves to the newest market, after its own market has lost storage nodes. */
+/**
+ * Moves a waiting order to the network's newest market contract.
+ * Each market has its own list of storage nodes, so an order on an older market may not be deliverable after some of them are retired.
+ * This file detects that case, and drafts the replacement request, called the successor.
+ */
 
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
@@ -14,7 +18,7 @@ import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { termsFor } from './accepted-listing.ts';
 import type { OrderRecord } from './record.ts';
 
-/** Whether a storage node of the market is missing from the newest one. */
+/** Whether the market at `address` has a storage node that the newest market lacks. */
 export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | undefined): boolean {
   const current = new Set(proxies.map(({ signingKey }) => signingKey));
   return markets.some((market) => market.address === address && market.proxies.some(({ signingKey }) => !current.has(signingKey)));
@@ -26,7 +30,7 @@ export async function draftSuccessor(participant: TradingHome, record: OrderReco
   const { listing: newest } = await readListing(participant, linkOf({ listingId: listing.listingId, secret }));
   if (newest.version !== listing.version && !keepsVersion(listing, newest)) return null;
   const keys = participant.keysOf(pseudonymIndex);
-  // Every copy of the home drafts the same request, so the order cannot become two.
+  // The salt is derived instead of random, so every copy of the home drafts the same request, and the order is not duplicated.
   const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
   const { address } = keys.account;
   const words = orderWords(record, address, undefined, await claimFor(participant, listing, keys.account));

@@ -1,4 +1,7 @@
-/** Reads a request's offers from the index. It skips the archived ones, of which a subscriber has thousands. */
+/**
+ * Reads a request's offers from the local chain index without loading the archived ones. A subscriber buys one offer for each period of a
+ * feed, and moves finished purchases into an archive. There can be thousands of these, so only their period numbers are returned.
+ */
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Archive } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';

@@ -1,4 +1,7 @@
-/** Deletes the ciphertexts that a buyer does not need. */
+/**
+ * Frees disk space after a purchase. A buyer downloads a dataset's encrypted file (the ciphertext) before paying, and does not need that
+ * file once the data is decrypted and stored.
+ */
 import { rm } from 'node:fs/promises';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
@@ -11,7 +14,10 @@ export function isFinished(work: BoughtWork | undefined): boolean {
   return work?.state === 'ended' && work.outcome === 'paid' && work.received;
 }
 
-/** Deletes the ciphertexts of these purchases, except those that an own dataset or another running purchase needs. */
+/**
+ * Deletes the ciphertexts of these purchases.
+ * A ciphertext is kept if another running purchase needs it, or if the member owns that dataset.
+ */
 export async function dropCiphertexts(
   participant: LocalHome,
   ended: readonly Pick<BoughtWork, 'offerId' | 'datasetId'>[],

@@ -1,4 +1,8 @@
-/** The buyer's check of a feed's delivery, and whether the judges would repeat it (docs/spec/deliveries.md). */
+/**
+ * Checks that a delivery (one bought period of a feed) covers the promised time range and has the promised columns. The buyer's program
+ * runs this check on the decrypted data. The file also finds out whether the judges, who decide a sale that the buyer does not confirm,
+ * support the same check (docs/spec/deliveries.md).
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -14,7 +18,10 @@ export async function isAsDelivered(participant: LocalHome, offerId: string, wor
   return delivery === null || (await participant.tables).matchesDelivery(offerId, delivery);
 }
 
-/** B14 for a sealed delivery, whose offer claims no columns. Returns why its table lacks those of `listing`, or null. */
+/**
+ * Checks the columns of a sealed (end-to-end encrypted) delivery after it is decrypted, because a sealed offer does not list them on the
+ * chain (rule B14). Returns a reason if they differ from those of `listing`, and otherwise null.
+ */
 export async function refusalOfSealed(
   participant: LocalHome,
   { offerId, delivery }: FeedOffer,
@@ -28,7 +35,7 @@ export async function refusalOfSealed(
   return (await tables.matchesDelivery(offerId, listed)) ? null : say`The delivery has other columns than the feed.`;
 }
 
-/** Whether the judges who check deliveries can decide a sale of this market by themselves. A judge who does not answer does not count. */
+/** Whether a majority of this market's judges supports the check of deliveries. A judge who does not answer does not count. */
 export async function judgesKnowDeliveries(participant: TradingHome, market: Hex): Promise<boolean> {
   return (await judgesKnowing(await participant.pkg.current(), [DELIVERY_RULE], market)).isMajority;
 }

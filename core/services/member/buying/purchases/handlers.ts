@@ -1,4 +1,8 @@
-/** Handles the operations on purchases. Every step runs as a job of the agenda. */
+/**
+ * Handles the operations with which a buyer takes an offer through a purchase by hand: fetch the encrypted data, buy, receive and confirm.
+ * Each of these passes the user's decision to the purchase's job in the agenda (the member's queue of background jobs), and returns the
+ * offer's new state.
+ */
 
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -15,14 +19,14 @@ export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');
-    // Only the stored index knows the offer of a queued purchase.
+    // The app can queue a purchase while it is offline, so its view may come from an outdated chain index.
     const view = () => requireOfferView(member, offerId, { side: 'consumer' }, caller);
     return caller.isCommand ? view() : participant.index.reading(view, { orOld: true });
   };
   return {
     'purchase.read': async ({ offers }) => {
       for (const { offerId, described } of offers) {
-        // A waiting decision to buy applies to the description that the user had seen then.
+        // If a decision to buy is already queued, keep the description that the user saw when deciding.
         if (member.agenda.view({ kind: 'purchase', id: offerId })?.entry.decided.accept) continue;
         await ifWritable(() => noteOfferRead(participant, offerId, described as Hex));
       }

@@ -1,6 +1,7 @@
 /**
- * A delivery is *kept* if its data has arrived, and a restore of the network has lost its sale (docs/spec/reconciliation.md).
- * The chain may know nothing of it, so its checks read only the home.
+ * Finds and checks a subscriber's *kept* deliveries. A delivery is one bought period of a feed.
+ * It is called kept if its data has arrived, but its sale was lost because the network was restored from a backup
+ * (docs/spec/reconciliation.md). The chain may know nothing of such a delivery, so the checks use only what is stored in the home.
  */
 import type { PaidDelivery } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
@@ -18,7 +19,10 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { loadOrigin, storedPositions } from '../received/origin.ts';
 import { isFree, lostPayments } from './lost-payments.ts';
 
-/** Returns the order under which data has arrived. Only the chain has the request of another computer. */
+/**
+ * Returns the order under which the data of an offer was bought.
+ * The request is read from the home, or from the chain if another computer published it.
+ */
 export async function orderOfReceived(home: ReadingHome, offerId: string): Promise<Order | null> {
   const requestId = (await loadOrigin(home, offerId))?.requestId;
   if (requestId === undefined) return null;
@@ -26,7 +30,10 @@ export async function orderOfReceived(home: ReadingHome, offerId: string): Promi
   return orderIn(request?.words ?? '');
 }
 
-/** Lists the kept periods of one account's subscriptions to a feed. After two restores, a period can have two, and one with data is first. */
+/**
+ * Lists the kept periods of one account's subscriptions to a feed.
+ * After two restores, a period can appear twice, so entries whose data is not deleted come first.
+ */
 export async function keptPeriods(home: ReadingHome, buyer: Hex, listingId: Hex): Promise<KeptPeriod[]> {
   const lost = (await lostPayments(home)).filter(({ delivery }) => delivery?.listing === listingId);
   const kept: KeptPeriod[] = [];
@@ -41,7 +48,10 @@ export async function keptPeriods(home: ReadingHome, buyer: Hex, listingId: Hex)
   return kept;
 }
 
-/** The rules B1, B4 and B14 for a kept period, whose data must be in the home. Returns why it is no delivery of `listing`, or null. */
+/**
+ * Checks that a kept period has the subscribed owner, time range and columns (rules B1, B4 and B14). Its data must be in the home.
+ * Returns why it is not a valid delivery of `listing`, or null.
+ */
 export async function refusalOfKept(
   home: LocalHome,
   { offerId, period }: PaidPeriod,
@@ -62,7 +72,10 @@ export async function refusalOfKept(
   return isProvedAsListed(proved, listing) ? null : otherColumns;
 }
 
-/** Returns what a table records about a kept delivery. The root comes from the data, because its id can return with other content (L5). */
+/**
+ * Returns the root hash and the terms of use that the buyer's table records for a kept delivery.
+ * The root is recomputed from the data, because after a restore the same dataset id can be recorded with other content (rule L5).
+ */
 export async function describeKept(home: LocalHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
   const origin = await loadOrigin(home, offerId);
   assert(origin !== undefined, 'a kept delivery has an origin');

@@ -1,4 +1,7 @@
-/** One record for each purchase whose data has arrived, and whose payment a restore of the network has lost. */
+/**
+ * Stores a buyer's lost payments. When a network is restored from a backup, its chain loses the latest sales, although the buyers already
+ * have the data. The home keeps one record for each such purchase, and calls the purchase *kept* until it is paid again.
+ */
 import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
@@ -25,7 +28,7 @@ export type LostPayment = z.infer<typeof lostPaymentSchema>;
 
 export const lostPaymentDocument = documentFamily('unpaid-', lostPaymentSchema);
 
-/** The market's least price is no debt: it only stands in for a price of zero. */
+/** Whether the purchase was free. The market's minimum price stands in for a price of zero, so nothing is owed for it. */
 export const isFree = ({ price }: LostPayment): boolean => price === String(FREE_WEI);
 
 /** Whether the data of an offer has passed its check before a restore, and the chain does not show it as paid. */

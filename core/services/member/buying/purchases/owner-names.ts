@@ -1,4 +1,8 @@
-/** Stores two names for a purchase: the one that the buyer demands of the owner, and the confirmed one that the owner had at payment. */
+/**
+ * Lets a buyer insist on buying from a particular company.
+ * Owners trade under pseudonyms, but the network's authorities can confirm the company name behind a pseudonym.
+ * For each purchase, this file stores the name that the buyer demands, and the confirmed name that the owner had at the time of payment.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -12,7 +16,10 @@ import { authorityCount, confirmedNames, describeNameEntry } from '../../members
 const demandDocument = documentFamily('demanded-name-', z.strictObject({ version: z.literal(1), name: z.string() }));
 const nameDocument = documentFamily('owner-name-', z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() }));
 
-/** Stores or clears the demand, because the decision to buy may be carried out after a restart. @throws AppError `NAME_INVALID` */
+/**
+ * Stores the name that the owner must have, or clears it. It is saved because the purchase may be carried out after a restart.
+ * @throws AppError `NAME_INVALID`
+ */
 export async function demandName({ documents }: LocalHome, offerId: string, name: string | undefined): Promise<void> {
   if (name === undefined) await documents.remove(demandDocument(offerId));
   else await documents.save(demandDocument(offerId), { version: 1, name: companyName(name) });
@@ -34,7 +41,10 @@ export async function nameAtPayment(participant: LocalHome, offerId: string): Pr
   return stored === undefined ? null : describeNameEntry(stored.entry, stored.authorities);
 }
 
-/** Returns the name at payment, or otherwise the current one. Another computer may have paid. Works offline. */
+/**
+ * Returns the owner's name at payment. If none is stored, for example because another computer paid, returns the current name.
+ * Works offline.
+ */
 export async function nameOfPurchase(participant: TradingHome, offerId: string, owner: Hex): Promise<ConfirmedNameView | null> {
   return (await nameAtPayment(participant, offerId)) ?? (await confirmedNames(participant, { addresses: [owner] }))[0] ?? null;
 }

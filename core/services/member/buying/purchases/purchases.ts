@@ -1,4 +1,8 @@
-/** Takes a buyer's purchase from the offer to the payment, and saves its data. Every step is safe to repeat. */
+/**
+ * The buyer's side of a single purchase: fetch the encrypted data, lock the price, decrypt and check the data, and confirm the payment.
+ * This file connects the purchase's state machine to the home and the chain, and also verifies and exports received data.
+ * Progress is stored as a `BoughtWork`, and every step is safe to repeat after a crash.
+ */
 
 import { existsSync } from 'node:fs';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -140,7 +144,7 @@ export async function advanceBuying(
       await requireSameData(participant, work.offerId, watch);
       await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
-      // A rule compares the description with the terms that the user has accepted.
+      // An automatic purchase skips the checks below, because its rule compares the description with the terms that the user has accepted.
       if (rule !== undefined) return described;
       await requireAgreed(participant, work.offerId, words);
       await requireOfferAsRead(participant, work.offerId, described);
@@ -149,7 +153,7 @@ export async function advanceBuying(
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
-      // Stored data was checked against the stored owner, whom a forged chain must not replace.
+      // If the data is already stored, keep the owner against whom it was checked. A forged chain must not be able to replace that owner.
       const owner = (hasReceived(participant, id) ? (await loadOrigin(participant, id))?.owner : undefined) ?? recorder;
       const { words: sold } = await participant.trade.offerWords(offerId);
       const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
@@ -198,7 +202,10 @@ function offerNotSealed(): AppError {
   });
 }
 
-/** Refuses an offer that returns after a restore of the network with other data. The data received earlier would pass for the new. */
+/**
+ * Throws if data was already received under this offer id, and the chain now records other data for it.
+ * This can happen after the network is restored from a backup, and the old data would then be mistaken for the new.
+ */
 async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
   if (!hasReceived(participant, offerId)) return;
   if ((await checkReceived(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;

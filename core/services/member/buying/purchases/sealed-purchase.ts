@@ -1,4 +1,8 @@
-/** The partner's side of a sealed offer (docs/spec/sealed-shares.md). The home decides what must be sealed, because the chain may be forged. */
+/**
+ * Helpers for buying an offer of a sealed share. Sealed data is signed by its owner and has a second layer of encryption, whose *inner key*
+ * only the owner and its partners know (docs/spec/sealed-shares.md). Whether an offer must be sealed is decided from the buyer's own
+ * records, because the network's operator could forge the chain.
+ */
 import { readTableDocument } from '../../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
@@ -12,16 +16,23 @@ import type { Stated } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { subscriptionDocument } from '../subscriptions/record.ts';
 
-/** Returns the sealed listing for which a request asks, or null. `published` are the request's words on the chain. */
+/**
+ * Returns the id of the listing that a request orders if that listing is sealed, and otherwise null.
+ * `published` is the request's description on the chain, which is used if the home has no copy.
+ */
 export async function sealedListingOf(participant: LocalHome, requestId: Hex, published: string): Promise<Hex | null> {
   const order = orderIn((await participant.documents.load(requestDocument(requestId)))?.words ?? published);
   if (order === null || order.share?.seal !== undefined) return order?.listing ?? null;
-  // A subscription takes every request that the chain shows for its listing.
+  // The request does not ask for a seal.
+  // Check the stored subscriptions too, because a subscription adopts every request that the chain shows for its listing.
   const subscriptions = await participant.records(subscriptionDocument);
   return subscriptions.some(({ listing }) => listing.listingId === order.listing && listing.sealedData) ? order.listing : null;
 }
 
-/** Returns an offer's inner key, and what its data must be sealed for. Returns null unless the offer has a box for this buyer. */
+/**
+ * Decrypts the inner key in an offer's description, and returns it with the listing and period for which the data must be signed.
+ * Returns null if the offer has no key for this buyer.
+ */
 export async function openSeal({ keysOf }: LocalHome, { offerId, pseudonymIndex }: BoughtWork, listingId: Hex, words: string) {
   const innerKey = await openInnerKey(partnerKeyOf(keysOf(pseudonymIndex).account, listingId), BigInt(offerId), words);
   return innerKey && { innerKey, sealedFor: { listingId, period: deliveryIn(words)?.period ?? null } };
@@ -32,7 +43,10 @@ export async function isReceivedFor({ folders }: LocalHome, offerId: string, sea
   return isSealedFor((await readTableDocument(folders.receivedFiles(offerId))).seal, sealedFor);
 }
 
-/** Returns what an ordinary offer states in public, from inside the seal. */
+/**
+ * Returns the extent, rounding and outliers of received sealed data.
+ * An ordinary offer states these publicly, but here they are read from the decrypted table.
+ */
 export async function statedInSeal(participant: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
   const tables = await participant.tables;
   const { columns, seal } = await tables.received(offerId);

@@ -1,4 +1,7 @@
-/** Deletes received data from a buyer's computer. */
+/**
+ * Deletes the data of ended purchases from a buyer's computer: the decrypted table, the encrypted download, and the summaries that were
+ * cached for charts. The record of the purchase itself is kept.
+ */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
@@ -53,14 +56,21 @@ export async function removeData(participant: LocalHome, offerIds: readonly stri
   }
 }
 
-/** The viewer's summaries of a subscription span several deliveries, so they lie outside a delivery's folder. */
+/**
+ * Deletes the chart summaries that include this delivery of a feed.
+ * They span several deliveries, so they are stored outside the delivery's own folder.
+ */
 async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: string): Promise<void> {
   const read = () => index.read((tables) => tables.offer(BigInt(offerId))?.words ?? '');
   const delivery = deliveryIn(await whileOnline(() => index.reading(read, { orOld: true, freshMs: Infinity }), ''));
   if (delivery !== null) deleteSummaries(folders.periodSummaries('received', delivery.listing), delivery.period, delivery.period);
 }
 
-/** Refuses deleted data with advice of its own, because it cannot be received again. @throws AppError `PURCHASE_NOT_RECEIVED` */
+/**
+ * Throws if the purchase's data was deleted.
+ * This case has its own message, because the usual advice to receive the data does not work for it.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`
+ */
 export async function requireNotDeleted(participant: LocalHome, offerId: string): Promise<void> {
   const work = await loadPurchase(participant, offerId);
   if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;

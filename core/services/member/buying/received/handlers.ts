@@ -1,4 +1,7 @@
-/** Lists, checks and saves the data that a buyer has received. */
+/**
+ * Handles the operations on data that a buyer has already received: listing it, verifying its hashes again, saving or exporting it to a
+ * file, and showing where it came from.
+ */
 
 import { replacing } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -98,7 +101,8 @@ const factsCache = new WeakMap<Member, Map<string, FileFacts>>();
 
 async function receivedView(member: Member, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
-  // A forged chain can show any purchase as the answer to a sealed order.
+  // For a sealed listing, show its title only if the owner has signed the data for it.
+  // A forged chain could present any purchase as the answer to the order.
   const sealedFor = listing && sealedForOf(listing, null);
   const listingTitle = !sealedFor || (await isReceivedFor(member.participant, offerId, sealedFor)) ? listing?.title : undefined;
   const known = factsCache.get(member) ?? new Map<string, FileFacts>();

@@ -1,4 +1,7 @@
-/** Writes the note next to a saved file of bought data. It gives the origin and the terms of use of each purchase in the file. */
+/**
+ * Writes the text file that accompanies bought data when the user saves or exports it.
+ * For each purchase in the saved file, this note says who sold the data, what was checked, and which terms of use apply.
+ */
 
 import { basename } from 'node:path';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
@@ -13,7 +16,10 @@ import { termsText } from '../../data/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { columnNotes, type Origin, originOf } from './origin.ts';
 
-/** The parts of a note that depend on the user's language. */
+/**
+ * The parts of a note that depend on the user's language: `spoken` translates a message, and `conditions` is the translated text of the
+ * request's conditions.
+ */
 interface NoteWords {
   readonly spoken: (message: LocalizedText) => string;
   readonly conditions: string;

@@ -1,4 +1,7 @@
-/** Stores the origin of bought data: its owner, its request and what its offer stated. The user can then save it with a note offline. */
+/**
+ * Stores the origin of bought data in the buyer's home: who sold it, for which request, and what the offer stated about it. With this local
+ * copy, the program can show where the data came from, and write the note that accompanies an exported file, even while it is offline.
+ */
 
 import { z } from 'zod';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
@@ -92,7 +95,8 @@ export async function originOf(participant: TradingHome, offerId: string): Promi
   const extent = await tables.receivedExtent(offerId);
   const { columns, seal } = await tables.received(offerId);
   const isSealed = seal !== undefined;
-  // A sealed offer states no extent. The stored one comes from the data itself.
+  // A sealed (end-to-end encrypted) offer states no row count or period.
+  // The stored values come from the data itself, so comparing them would prove nothing.
   const isAsStated = isSealed ? null : stated.extent && isSameExtent(stated.extent, extent);
   const known = await requestOfPurchase(participant, stored.requestId);
   const positions = await whileOnline(() => provedPositions(participant, offerId, known.requirement), null);

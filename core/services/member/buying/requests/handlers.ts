@@ -1,4 +1,8 @@
-/** Handles the operations on a buyer's own requests: publishing, listing, discarding and closing. */
+/**
+ * Handles the operations on a buyer's own requests: publishing, listing, discarding and closing.
+ * A request, which the code also calls a requirement, says what data the buyer wants and at what price.
+ * It is first saved as a draft, and then published by a job in the agenda, the member's queue of background jobs.
+ */
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -63,7 +67,7 @@ async function publish(member: Member, request: RequestOf<'requirement.publish'>
     words,
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
-    // A script would repeat its failed command, and so publish the request twice.
+    // Commands must be online to save a draft. Otherwise a script would repeat its failed command, and publish the request twice.
     { worksOffline: !context.isCommand },
   );
   member.changed('requirements');
@@ -86,7 +90,8 @@ async function resume(member: Member, requestId: Hex, context: CallContext) {
 /** Deletes a draft. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_NOT_A_DRAFT` */
 async function discard(member: Member, requestId: Hex) {
   await requireOwnRequest(member.participant, requestId);
-  // Check before removing the job, so that a refusal leaves it running. Check again, because it may send the request while it stops.
+  // Check before removing the job, so that the job keeps running if discarding is refused.
+  // Check again afterwards, because the job may send the request while it is stopping.
   await requireDraft(member, requestId);
   await member.agenda.remove(requestJob(requestId));
   await requireDraft(member, requestId);

@@ -1,4 +1,7 @@
-/** Builds the list of a buyer's own requests, and the view of a single request. Offline, the list shows the stored documents. */
+/**
+ * Builds the list of a buyer's own requests for data, and the view of a single request. The code also calls a request a requirement.
+ * The requests stored in the home are combined with their state and offers on the chain. Offline, the list shows only what is stored.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
@@ -39,7 +42,7 @@ export async function listOwnRequests(member: Member, query: RequestOf<'requirem
   const isStored = query.stored === true || works.length === 0;
   const now = isStored ? BigInt(Math.floor(participant.clock.nowMs() / 1000)) : await timeNow(member);
   const filter = { openAt: now, buyers: participant.pseudonyms.map(({ address }) => address) };
-  // The number of open requests is an input of the memo, because no event announces that a request has expired.
+  // The number of open requests is part of the cache key, because no chain event announces that a request has expired.
   const counted = isStored ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
 
   const inputs = counted ? [works, revisionsOf(participant).own, counted.total] : [works, now];
@@ -47,7 +50,7 @@ export async function listOwnRequests(member: Member, query: RequestOf<'requirem
     const offers = new Map<Hex, number>();
     if (counted)
       for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
-    // Orders and subscriptions have their own lists.
+    // Omit the requests that orders and subscriptions have published, because those have their own lists.
     const rows = works
       .filter(({ words }) => orderIn(words) === null)
       .map((work): OwnRow => {

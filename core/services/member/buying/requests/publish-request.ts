@@ -1,4 +1,7 @@
-/** Drafts, publishes and loads a buyer's own requests. Every step is safe to repeat. */
+/**
+ * Drafts, publishes and loads a buyer's own requests for data. A request is first saved in the home as a draft. Publishing then proves that
+ * its conditions (the requirement) can be met, and sends it to the market contract. Every step is safe to repeat after a crash.
+ */
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -42,7 +45,7 @@ export async function saveRequestDraft(
   const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
-  // The market checks the membership too, when the request is sent.
+  // This check can be skipped offline, because the market checks the membership again when the request is sent.
   const requireLive = () => participant.membership.requireLive(pseudonymIndex, 'consumer');
   await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());
   await participant.documents.save(requestDocument(work.requestId), work);
@@ -61,7 +64,10 @@ export async function publishRequest(participant: TradingHome, requestId: Hex, w
   return publishDraft(participant, await requireOwnRequest(participant, requestId), watch);
 }
 
-/** With a `guard`, the request is stored only once it is published. Nothing can then resume the draft without the guard. */
+/**
+ * Proves and publishes a draft. `guard` is an optional check that runs just before the transaction is signed.
+ * With a guard, the request is stored only once it is published, so that nothing can resume the draft without that check.
+ */
 export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
   const { requestId } = work;
   // The request's id derives from a market's address, so publish on the market for which the request was drafted.
@@ -80,7 +86,10 @@ export async function publishDraft(participant: TradingHome, work: RequestWork, 
   return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
 }
 
-/** Whether a request is on a market from before the PKG was split into authorities, where it gets no more offers. Works offline. */
+/**
+ * Whether a request is on an old market contract, where it gets no more offers.
+ * Such a market dates from before the key service (PKG) was split among several authorities. Works offline.
+ */
 export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
   const market = marketOfRequest(participant, work);
   return market !== undefined && isEarlierMarket(participant.network, market);

@@ -1,4 +1,8 @@
-/** Moves the finished deliveries of subscriptions into the home's archive (docs/spec/formats-files.md, "The archive"). */
+/**
+ * Moves finished deliveries into the home's archive.
+ * A subscription buys a feed one period (such as an hour) at a time, and each of these deliveries leaves several files in the home.
+ * The hourly cleanup task archives them, so that the files do not pile up (docs/spec/formats-files.md, "The archive").
+ */
 
 import { setImmediate } from 'node:timers/promises';
 import type { FinishedDelivery } from '../../../../adapters/datasets/archiving.ts';
@@ -13,9 +17,12 @@ import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts'
 import { unarchivedPurchases } from '../purchases/purchases.ts';
 import type { Subscription } from './subscription.ts';
 
-/** A home with fewer deliveries gets no archive, so earlier releases can still open it. */
+/** How many deliveries are archived at once. A home with fewer deliveries gets no archive, so earlier releases can still open it. */
 const BATCH = 200;
-/** From this many deliveries on, archiving takes seconds, so the user sees its progress. That happens after an update. */
+/**
+ * Progress is shown for at least this many deliveries, because archiving them takes seconds.
+ * Such a backlog occurs after an update of the program.
+ */
 const SHOWN_MIN = 1000;
 /** In these states, a purchase still needs the key of its data. The network gives out that key for only 30 days after the payment. */
 const statesWithoutKey: readonly BoughtWork['state'][] = ['found', 'fetched', 'bought'];

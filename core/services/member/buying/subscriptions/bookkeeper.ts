@@ -1,6 +1,7 @@
 /**
- * Maintains the books of one pseudonym for one feed: its requests, offers and payments, as the index has them.
- * After the first reading, it reads only the requests and offers that new blocks name.
+ * Maintains a subscriber's *books* for one feed: an in-memory record of the requests, offers and payments of one pseudonym.
+ * A subscription decides from its books what to buy next. The books are built from the local chain index.
+ * After the first full read, only the requests and offers that new blocks have changed are read again.
  */
 
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
@@ -48,7 +49,10 @@ export class Bookkeeper {
   readonly #changed = { requests: new Set<Hex>(), offers: new Set<bigint>() };
   /** Undefined if everything must be read again. */
   #books: FeedBooks | undefined;
-  /** Read once, because only a reconciliation adds to them, and that reopens the program. */
+  /**
+   * The periods whose data has arrived, but whose sale was lost in a restore of the network.
+   * They are read once, because only the reconciliation after such a restore adds to them, and it reopens the program.
+   */
   #kept: KeptPeriod[] | undefined;
 
   constructor(participant: ReadingHome, account: ChainAccount, listingId: Hex) {
@@ -77,7 +81,7 @@ export class Bookkeeper {
     this.#kept ??= await keptPeriods(this.#participant, this.#account.address, this.#listingId);
     return this.#participant.index.read((tables, { seconds, hash }) => {
       const known = this.#books;
-      // A reading that fails halfway must not leave half of a block in the books.
+      // Drop the cached books until this update has succeeded, so that a failure cannot leave them with half of a block applied.
       this.#books = undefined;
       const books = known ?? new FeedBooks();
       const { requests, offers } = this.#changed;
@@ -98,12 +102,15 @@ export class Bookkeeper {
     });
   }
 
-  /** Makes the next reading start again, which frees the memory of newly archived deliveries. */
+  /** Makes the next `read` rebuild the books, which frees the memory of newly archived deliveries. */
   reset(): void {
     this.#books = undefined;
   }
 
-  /** Returns the changed requests for this feed. The guard needs all: those in the books, those not yet read, and those just published. */
+  /**
+   * Returns the changed requests that belong to this feed: those in the books, those not yet read, and those just published.
+   * None may be missed, because the check before signing a purchase relies on complete books.
+   */
   #requestsIn(changes: ChainChanges): Hex[] {
     if (!changes.accounts.has(this.#account.address)) return [];
     const published = listingsOrderedIn(changes);

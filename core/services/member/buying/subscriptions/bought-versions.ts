@@ -1,4 +1,8 @@
-/** Keeps the earlier versions of a subscribed listing. Views and exports check each period against its version, also offline. */
+/**
+ * Stores the earlier versions of a subscribed feed's listing in the buyer's home.
+ * An owner can change a listing, for example its price or columns, and each change makes a new version.
+ * Views and exports check each delivery against the version under which it was bought, and must be able to do so offline.
+ */
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -14,7 +18,10 @@ export function keepVersion({ documents }: LocalHome, listing: Listing): Promise
   return documents.save(versionDocument(`${listing.listingId}-${listing.version}`), { version: 1, listing });
 }
 
-/** Asks the storage nodes only for a version that the home lacks. @throws the errors of {@link readListing} */
+/**
+ * Returns one version of a listing. If the home lacks it, it is fetched from the storage nodes and stored.
+ * @throws the errors of {@link readListing}
+ */
 export async function readBoughtVersion(
   home: TradingHome,
   { listing: { listingId }, secret }: KnownListing,

@@ -1,4 +1,8 @@
-/** Changes a subscription's limits or version. A change binds this home at once, and other computers when its request is on the chain. */
+/**
+ * Changes a running subscription: either its limits (budget and end time), or the version of the feed's listing that the buyer accepts.
+ * A change applies in this home at once.
+ * It is also published as a new request on the chain, from which the buyer's other computers learn of it.
+ */
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { isStoppedOnChain, limitsOf } from '../../../../sharing/listings/buyer-rules.ts';
@@ -50,7 +54,7 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
 
-  // A feed that was free needs a budget now.
+  // If the feed was free so far, the user must choose a budget for a version that has a price.
   const limits = changedLimits(snapshot, listing, current.price === '0' ? { budget: request.budget ?? '0' } : request);
   await agreeToListing(participant, listing);
   await subscription.save({ listing, limits });

@@ -1,4 +1,7 @@
-/** Checks the periods, the deadline and the budget that a user chooses for a subscription. */
+/**
+ * Validates what a user chooses for a subscription: its start and end, its budget, and how promptly the owner must record the data.
+ * A feed is sold in numbered periods of fixed length, so the start and end times are converted into period numbers.
+ */
 import { formatCoins } from '../../../../base/coins.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { intervalText } from '../../../../dataset/table/intervals.ts';
@@ -31,6 +34,7 @@ export function lastPeriodOf(cadence: Cadence, first: number, untilMs: number): 
   throw invalid(say`The subscription would end before its first period, which lasts until ${end}.`);
 }
 
+/** Throws unless the feed promises to record each period on the chain within `withinSeconds` of its end, if the user asks for that. */
 export function requireDeadline(feed: ListedFeed, withinSeconds: number | undefined): void {
   if (recordsWithin(feed, withinSeconds)) return;
   const what =

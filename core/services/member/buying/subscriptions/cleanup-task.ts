@@ -1,4 +1,8 @@
-/** Defines the hourly task that limits the size of a subscriber's home. It archives finished deliveries, and deletes expired ones. */
+/**
+ * Defines the hourly task that limits the size of a subscriber's home. Each delivery (one bought period of a feed) adds files to the home.
+ * The task moves finished deliveries into the archive, and deletes the home's copy of those that are older than the subscription's
+ * `keepDays`.
+ */
 
 import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -20,7 +24,8 @@ export function cleanupTask(member: Member, all: readonly Subscription[]): Task 
     const failures: unknown[] = [];
     const attempt = (step: Promise<void>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(archiveFinished(member, all, signal));
-    // The clock watch can miss a jump forwards, so the chain's time is an upper limit.
+    // A clock that is ahead would delete data too early.
+    // `ClockWatch` can miss a jump forwards, so also cap the time at that of the newest block.
     const nowMs = Math.min(clockWatch.trustedMs(), 1000 * (index.status().blockSeconds ?? 0));
     for (const subscription of [...all]) await attempt(dropExpired(member, subscription, all, nowMs, signal));
     // `HOME_BUSY` only means that a backup is copying the archive.

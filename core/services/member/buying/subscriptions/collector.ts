@@ -1,5 +1,7 @@
 /**
- * Brings each paid period of a subscription into the home, and from there into the buyer's table (docs/spec/deliveries.md).
+ * Brings a subscription's paid data into the buyer's table, a Delta table or CSV file that other programs read. A feed is bought in
+ * numbered periods, such as hours. Each *fill* fetches the paid periods that the home lacks, compares them with the table, writes the
+ * missing ones, and then repairs or compacts the table (docs/spec/deliveries.md).
  * Invariant: a paid period that has been compared with the table is either in the table, or in `gaps`.
  */
 
@@ -33,7 +35,7 @@ import type { SubscriptionRecord } from './record.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
 import type { TemplateChecks } from './template-checks.ts';
 
-/** The most writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
+/** Limits on the writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
 const WRITES_MAX = 4;
 const STEPS_MAX = 100;
 
@@ -49,11 +51,14 @@ export class Collector implements TableWriter {
   readonly failures = new Map<string, LocalizedText>();
   /** The paid periods that the table lacks, each with its reason. A period without a reason only waits to be written. */
   readonly gaps = new Map<number, LocalizedText | null>();
-  /** The periods that were written, or perhaps written by a failed attempt, and have not been announced since. */
+  /** The periods that were written to the table, or may have been by a failed attempt, and still need a `delivery` event. */
   readonly written = new Set<number>();
   readonly #member: Member;
   readonly #checks: TemplateChecks;
-  /** The free periods that the table has from another feed of the machine. Nothing is lost with them, so they are no gaps. */
+  /**
+   * The free periods that a fleet's table already has from another feed of the same machine.
+   * Nothing is lost by skipping them, so they do not count as gaps.
+   */
   readonly #repeated = new Set<number>();
   /** The paid periods that the table has. */
   #held = new PeriodSet();
@@ -122,13 +127,13 @@ export class Collector implements TableWriter {
     return this.#filledCount < books.paidCount();
   }
 
-  /** Returns null for a period that has not been compared with a table. */
+  /** Whether the table has a period, or null if that has not been checked yet. */
   isInTable(period: number): boolean | null {
     if (this.#held.has(period)) return true;
     return this.gaps.has(period) ? false : null;
   }
 
-  /** Returns the full paths or bucket addresses of the files with a delivery, or null if it is still on its way. */
+  /** Returns the full paths or bucket addresses of the table files that hold a delivery, or null if it is not written yet. */
   async filesOf(payment: PaidPeriod, { into }: Destination): Promise<string[] | null> {
     const { period } = payment;
     if (!this.#isFetched(payment)) return null;
@@ -180,7 +185,7 @@ export class Collector implements TableWriter {
     if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, standing, record);
   }
 
-  /** Joins the watcher of the subscription's present table. */
+  /** Registers with the watcher of the subscription's current table, and unregisters from the previous watcher if the table has changed. */
   async #follow(record: SubscriptionRecord): Promise<Watched | undefined> {
     const target = targetOf(record.listing, record) ?? undefined;
     const before = this.#watched?.target;
@@ -200,7 +205,10 @@ export class Collector implements TableWriter {
     return payment.isArchived || payment.kept !== undefined || this.#fetched.has(payment.offerId);
   }
 
-  /** Writes the missing deliveries, and then repairs or compacts the table. In this order, a failed compaction holds up no delivery. */
+  /**
+   * Writes the missing deliveries, and then repairs or compacts the table.
+   * Writing comes first, so that a failed compaction delays no delivery.
+   */
   async #reconcile(watched: Watched, standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const { target, watcher } = watched;
     const { participant } = this.#member;
@@ -236,7 +244,7 @@ export class Collector implements TableWriter {
     try {
       await fetchPaid(this.#member, offerId, caller);
     } catch (error) {
-      // One delivery that is lost for good must not hold up the later ones.
+      // Record a permanent failure and continue, because one lost delivery must not block the later ones.
       if (!isAppError(error) || transientErrors.includes(error.code) || error.code.startsWith('DISK_')) throw error;
       this.failures.set(offerId, error.sentences.what);
     }
@@ -285,7 +293,10 @@ export class Collector implements TableWriter {
     this.#isStale = true;
   }
 
-  /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `fleet`. */
+  /**
+   * Returns why a paid period must not be written to a table, or null if it may be.
+   * Its data may be absent, have been bought against the purchase rules, or not fit `fleet`.
+   */
   async whyLeftOut(payment: PaidPeriod, standing: Standing, record: SubscriptionRecord, fleet?: Demands): Promise<LocalizedText | null> {
     const { participant } = this.#member;
     const { offerId, period, version } = payment;
@@ -306,7 +317,10 @@ export class Collector implements TableWriter {
     return say`The purchase cannot be checked against version ${version} of the listing. ${sentenceOf(bought.sentences.what)}`;
   }
 
-  /** @throws AppError `CATALOGUE_UNREACHABLE` */
+  /**
+   * Returns a version of the listing, or the `LISTING_*` error that prevents reading it. Both are cached.
+   * @throws AppError `CATALOGUE_UNREACHABLE`
+   */
   async #readVersion(record: SubscriptionRecord, version: number): Promise<Listing | AppError> {
     let found = this.#versions.get(version);
     try {

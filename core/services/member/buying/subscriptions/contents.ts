@@ -1,4 +1,8 @@
-/** Measures a paid delivery's rows, rounding and coverage. The figures come from the received table, and not from the owner's offer. */
+/**
+ * Measures the contents of a delivery, which is one bought period of a feed: its number of rows, which columns are rounded, and its
+ * coverage (how completely the readings cover the period).
+ * The figures come from the received table, so they do not depend on what the owner's offer claims.
+ */
 import type { Sentence } from '../../../../base/sentence.ts';
 import { roundingNote } from '../../../../dataset/table/rounding.ts';
 import type { ColumnCoverage } from '../../../../sharing/listings/coverage.ts';
@@ -10,7 +14,7 @@ import type { Versions } from './versions.ts';
 /** Measuring coverage reads every cell, so the results for this many deliveries are cached. */
 const MEASURED_MAX = 100;
 
-/** The caller must check first that a delivery's data is in the home. */
+/** Measures the deliveries of one subscription. The caller must first check that a delivery's data is in the home. */
 export class Contents {
   readonly #participant: LocalHome;
   readonly #versions: Versions;
@@ -30,7 +34,7 @@ export class Contents {
     return (await this.#participant.tables).isRoundedToFit(offerId);
   }
 
-  /** Measures each column against the promise of the version under which the period was bought. */
+  /** Measures each column's coverage against what the listing promised, in the version under which the period was bought. */
   async coverage({ offerId, period, version }: PaidPeriod, cadence: Cadence): Promise<ColumnCoverage[]> {
     const known = this.#measured.get(offerId);
     if (known !== undefined) return known;

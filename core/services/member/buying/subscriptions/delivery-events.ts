@@ -1,5 +1,6 @@
 /**
- * Notifies the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
+ * Sends a `delivery` event to the hosting app or command whenever a bought period of a subscribed feed is ready to use.
+ * `vouchsafe run` writes these events to its log, so that scripts can react to new data (docs/manual/scripts.md).
  * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
  */
 
@@ -34,7 +35,10 @@ export class DeliveryEvents {
     this.#subscription = subscription;
   }
 
-  /** Marks the periods paid before the subscription's first round as announced. Call it before buying, or a new period gets no event. */
+  /**
+   * On the first call for a subscription, marks all periods paid so far as announced.
+   * Call this before buying, because a newly bought period would otherwise get no event.
+   */
   async begin({ books }: Standing): Promise<void> {
     if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
   }
@@ -42,7 +46,7 @@ export class DeliveryEvents {
   /** Announces the new deliveries that have arrived, and those that were written again. */
   async send(standing: Standing): Promise<void> {
     const { task, collector } = this.#subscription;
-    // A single command has no log, so new deliveries wait for the next `run`.
+    // A one-off command has no event log, so new deliveries are announced by the next `vouchsafe run`.
     if (!task.isActive) return;
     await this.begin(standing);
 

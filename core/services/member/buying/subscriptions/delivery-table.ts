@@ -1,4 +1,8 @@
-/** Writes a subscription's paid deliveries into the buyer's Delta table or CSV file (docs/spec/deliveries.md). */
+/**
+ * Writes a subscription's deliveries (the bought periods of a feed) into the Delta table or CSV file that the buyer has chosen.
+ * Each delivery is written with its provenance: the owner's name, the dataset's root hash and the terms of use.
+ * This file also has the lock that serializes access to these tables (docs/spec/deliveries.md).
+ */
 
 import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
@@ -11,18 +15,21 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { describeKept } from '../purchases/kept-deliveries.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
 
-/** A CSV file is copied once for each batch. */
+/** How many deliveries are written at once. Batching matters because each write to a CSV file copies the whole file. */
 const BATCH = 200;
 const mutex = createKeyedQueue<string>();
 
 export type Delivered = Pick<PaidDelivery, 'offerId' | 'period'>;
 
 interface WriteOptions extends TransferOptions {
-  /** Only for a fleet. */
+  /** Returns the result of checking a delivery against the fleet's template. Set only for a fleet's table. */
   readonly checkOf?: ((delivery: Delivered) => Promise<WrittenCheck>) | undefined;
 }
 
-/** Runs `work` under a mutex. All local tables share one, because two paths can name one table. Each bucket has its own, as it may hang. */
+/**
+ * Runs `work` while holding the table's mutex. All local tables share one mutex, because two paths can name the same table.
+ * Each table in a bucket has its own, because a request to a bucket may hang.
+ */
 export function withTableLock<Result>(
   participant: LocalHome,
   { bucket, path }: GrowingTarget,

@@ -1,4 +1,7 @@
-/** Describes and checks the destination of deliveries: the table that a user chooses for a subscription or a fleet. */
+/**
+ * Describes and validates the destination to which a buyer's feed data is written: a Delta table in a folder or an S3 bucket, or a CSV
+ * file. A subscription has its own destination, unless its feed belongs to a fleet, whose machines all write into one table.
+ */
 import { isAbsolute } from 'node:path';
 import { serviceSettings, settingsProblem, withDefaults } from '../../../../adapters/blobs/bucket-settings.ts';
 import type { GrowingTarget, ListedSeries } from '../../../../adapters/export/growing/shapes.ts';
@@ -20,6 +23,7 @@ import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { Demands } from './fleet-rules.ts';
 
+/** The fleet to which a feed belongs, and the name of the feed's machine in it. */
 export interface FleetPlace extends Demands {
   readonly name: string;
   readonly machine: string;
@@ -46,7 +50,7 @@ interface Choice {
   readonly keepDays?: number | null | undefined;
 }
 
-/** What a table holds, apart from where it is. */
+/** The description of a table's content, without its location and settings. */
 type TableContent = Omit<GrowingTarget, 'path' | 'compact' | 'bucket'>;
 
 const seriesOf = ({ title, unit, kind, optional }: ListedSeries): ListedSeries => ({ title, unit, kind, ...(optional && { optional }) });
@@ -69,7 +73,11 @@ export function targetOf(listing: Listing, { into, compact = false, bucket = nul
   return { ...content, listingId: listing.listingId, path: into, compact, bucket };
 }
 
-/** Checks a choice, and returns the fields to store. Without a path, it applies to the `current` table. @throws AppError if that fails */
+/**
+ * Validates the user's choice of table, and returns the fields to store.
+ * A choice without a path changes the settings of the `current` table.
+ * @throws AppError if the choice is invalid or the table cannot be used
+ */
 export async function chooseDestination({ participant }: Member, content: TableContent, choice: Choice, current?: Destination) {
   const into = choice.path === undefined ? (current?.into ?? null) : checkedPath(choice.path);
   const unchanged = into === current?.into ? current : undefined;

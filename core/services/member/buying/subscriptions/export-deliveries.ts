@@ -1,4 +1,8 @@
-/** Exports the paid deliveries of a subscription or a fleet for a time range, into one file. It reads the home, and not the table. */
+/**
+ * Exports a time range of a subscription's data into one file, or does the same for all machines of a fleet.
+ * The data comes from the deliveries (bought periods) stored in the home, and not from the buyer's output table.
+ * Periods that cannot be exported are reported as warnings.
+ */
 import { resolve, sep } from 'node:path';
 import type { FeedStretch } from '../../../../adapters/export/deliveries.ts';
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
@@ -23,7 +27,7 @@ type Exported = ResponseOf<'subscription.export'>;
 interface Selection {
   readonly offerIds: string[];
   readonly reasons: LocalizedText[];
-  /** For a fleet: the check of each offer. */
+  /** For a fleet: the result of checking each offer's data against the fleet's template. */
   readonly checks: WrittenCheck[];
 }
 
@@ -47,7 +51,7 @@ export async function exportFeed(member: Member, subscription: Subscription, req
   return write(member, selection, { columns: listing.columns, source }, request, caller);
 }
 
-/** `machines` has the subscriptions of each machine, newest first. */
+/** Exports several machines of a fleet into one file. `machines` maps each machine's name to its subscriptions, newest first. */
 export async function exportMachines(
   member: Member,
   { name, template, checkColumns }: FleetRecord,

@@ -1,4 +1,8 @@
-/** Finds the periods of a fleet's machine that its buyer should know of: those that miss the template, and those that were skipped. */
+/**
+ * Lists the problems in the data of one machine of a fleet.
+ * A machine delivers its readings in periods, such as hours, and the fleet's template says which readings and value ranges are expected.
+ * A *finding* marks a period that has values outside their range, lacks readings, or was skipped by the owner.
+ */
 import { say } from '../../../../base/sentence.ts';
 import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
@@ -17,7 +21,7 @@ const skipped: Found = {
   why: say`The owner has delivered later periods, but not this one. A value may have been outside the promised range, or readings may be missing.`,
 };
 const paused: Found = { kind: 'skipped', why: say`The owner had paused the feed, and does not deliver this period.` };
-/** For the periods whose details the home has dropped. */
+/** General reasons for old periods, whose details are not stored any more. */
 const summaries = {
   outside: say`A value lies outside the template's range.`,
   incomplete: say`The period lacks readings that the template asks for.`,
@@ -29,7 +33,8 @@ export function findingsOf(subscription: Subscription, snapshot: Snapshot, first
   if (fleet === undefined) return [];
   const { results } = subscription.checks;
   const missed = results === undefined ? [] : missedPeriods(results, first, last);
-  // An invited machine withholds nothing, but a period that lacks readings arrives after later ones.
+  // Report no skipped periods for an invited customer's machine.
+  // Such a machine withholds nothing, but a period that lacks readings arrives after later ones.
   const withheld = fleet.customer === undefined ? skippedPeriods(subscription, snapshot, first, last) : [];
   return [...missed, ...withheld]
     .sort(([left], [right]) => left - right)
@@ -49,13 +54,16 @@ function missedPeriods({ periods, misses }: CheckResults, first: number, last: n
   return found;
 }
 
-/** An owner offers the oldest period first, so a later delivery shows that an earlier period was left out. */
+/**
+ * Finds the periods that the owner has skipped.
+ * An owner offers the oldest period first, so a later delivery shows that an earlier period was left out.
+ */
 function skippedPeriods({ record, versions }: Subscription, { subscribed, books }: Snapshot, first: number, last: number) {
   const timetable = { cadence: subscribed.cadence, calendar: versions.calendar, promise: promiseOf(record.listing) };
   const offered = new Set([...books.unpaid.values()].map(({ delivery }) => delivery?.period));
-  // A feed begins within its first period, which is therefore rarely complete.
+  // Ignore the feed's first period, which is rarely complete because the feed began partway through it.
   const from = Math.max(first, subscribed.first, (record.listing.feed?.firstPeriod ?? 0) + 1);
-  // The periods between two subscriptions of one feed were not asked for.
+  // Stop at this subscription's last paid period, because the buyer did not ask for the periods between two subscriptions.
   const lastOwn = books.paidRuns(subscribed.subscriptionId).reduce((highest, run) => Math.max(highest, run.first + run.count - 1), -1);
   const until = Math.min(last, lastOwn);
   const found = new Map<number, Found>();
@@ -65,7 +73,10 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
   return found;
 }
 
-/** Joins the findings of a machine's subscriptions, which are ordered newest first. A period that another feed has is not skipped. */
+/**
+ * Merges the findings of a machine's subscriptions, which are ordered newest first.
+ * A period does not count as skipped if another feed of the machine has delivered it.
+ */
 export function machineFindings(viewed: readonly Viewed[], first: number, last: number): PeriodFinding[] {
   const all = viewed.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
   const isDelivered = (atMs: number) =>
@@ -74,6 +85,7 @@ export function machineFindings(viewed: readonly Viewed[], first: number, last: 
   return [...new Map(valid.map((finding) => [finding.startMs, finding])).values()].sort((left, right) => left.startMs - right.startMs);
 }
 
+/** A subscription with a snapshot of its current state. */
 export interface Viewed {
   readonly subscription: Subscription;
   readonly snapshot: Snapshot;

@@ -1,6 +1,7 @@
 /**
- * Stores the fleets (docs/spec/fleets.md). One document names the table of all of a fleet's machines, so a change of table is atomic.
- * Invariant: a listing belongs to at most one machine.
+ * Stores a buyer's fleets. A fleet collects the feeds of many similar machines in one table, whose columns its template defines
+ * (docs/spec/fleets.md). One document holds the table's location and all the machines, so they switch to another table atomically.
+ * Invariant: a feed's listing belongs to at most one machine.
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -33,7 +34,7 @@ const fleetSchema = z.strictObject({
   tableId: hexOfLength(32),
   sinceMs: z.int(),
   template: templateSchema,
-  /** The table and the export say whether each period has met the template. */
+  /** If set, the table and exports have extra columns that say whether each period has met the template. */
   checkColumns: z.literal(true).optional(),
   into: z.string(),
   ...storedDestination,
@@ -45,14 +46,20 @@ export const fleetDocument = documentFamily('fleet-', fleetSchema);
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
-/** Derives the id from the name and the shape, so a fleet that is created again with both continues its table. An added column keeps it. */
+/**
+ * Derives a table's id from the fleet's name, required columns and timing.
+ * A fleet that is created again with the same values therefore continues its table. Adding an optional column does not change the id.
+ */
 export function tableIdOf({ name, columns, cadence }: Template): Hex {
   const { periodSeconds, zone, every } = cadence;
   const shape = requiredColumns(columns).map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
   return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', folded(name), shape, periodSeconds, zone, every?.ms]))));
 }
 
-/** Version 0.3.0 would skip such a fleet, and go on buying for its machines without their table. */
+/**
+ * Whether a fleet uses fields that version 0.3.0 does not know.
+ * That version would ignore the fleet, and keep buying for its machines without writing their table.
+ */
 export function isNewFormat({ template, checkColumns, machines }: FleetRecord): boolean {
   const hasNewMachine = machines.some(({ customer, firstPeriod }) => (customer ?? firstPeriod) !== undefined);
   return checkColumns === true || hasNewMachine || hasOptionalColumns(template);

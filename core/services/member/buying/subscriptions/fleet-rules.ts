@@ -1,4 +1,9 @@
-/** Decides which versions of a feed belong in a fleet, and which of the template's columns they supply (docs/spec/fleets.md). */
+/**
+ * Decides whether a feed, or a new version of it, fits a fleet. A fleet collects many machines' feeds in one table, and its template
+ * defines their columns and the expected quality of the data. An ordinary feed must promise that quality in its listing. The feed of an
+ * *invited* machine, which a customer supplies, needs only the template's shape, because the buyer checks its data on arrival
+ * (docs/spec/fleets.md).
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { absentColumns, conversionsOf, type Listing } from '../../../../sharing/listings/listing.ts';
@@ -17,13 +22,17 @@ export function suppliedColumns(template: Template, listing: Pick<Listing, 'colu
   return template.columns.slice(0, sharedColumnCount(template, listing.columns));
 }
 
-/** Whether the buyer's program checks each period. A feed promises nothing for an optional column, and an invited one nothing at all. */
+/**
+ * Whether the buyer's program must check each delivered period against the template.
+ * This is needed where the feed makes no promise: for optional columns, and for all columns of an invited machine.
+ */
 export function isChecked({ template: { columns, promise }, customer }: Demands): boolean {
   const hasPromise = ({ title, intervalMs }: TemplateColumn) =>
     intervalMs !== undefined || promise.between.some((range) => range.title === title);
   return customer !== undefined || columns.some((column) => column.optional && hasPromise(column));
 }
 
+/** Returns why a feed does not fit the fleet, or null if it fits. */
 export function misfitIn({ template, customer }: Demands, listing: Listing): Sentence | null {
   if (customer === undefined) return misfitOf(template, listing);
   return listing.sealedData ? shapeMisfitOf(template, listing) : say`The feed of an invited machine must be free and sealed.`;
@@ -41,7 +50,10 @@ export function absentIn(template: Template, listing: Listing): string[] {
   return template.columns.filter(({ title }, place) => place >= supplied || absent.includes(title)).map(({ title }) => title);
 }
 
-/** Whether the buyer's program may accept a new version by itself. Only an invited machine's can be, if it needs no decision. */
+/**
+ * Whether the buyer's program may accept a new version without asking the user. It may only for an invited machine, if the version still
+ * fits, keeps the price, terms and conditions, and adds no columns beyond the template's.
+ */
 export function needsNoDecision(demands: Demands, current: Listing, next: Listing): boolean {
   if (demands.customer === undefined || !isSuccessor(current, next) || misfitIn(demands, next) !== null) return false;
   const hasOwnColumns = next.columns.length > Math.max(current.columns.length, 1 + sharedColumnCount(demands.template, next.columns));

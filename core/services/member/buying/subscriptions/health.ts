@@ -1,4 +1,8 @@
-/** Gathers the facts from which a subscription's health follows. It reads the index as the last poll of the chain has left it. */
+/**
+ * Connects a subscription to the health monitor, which tells the user when data stops arriving.
+ * This file gathers the facts, such as the state of the connections and the time of the last delivery, and `subscriptionHealth` judges
+ * them. The chain's facts come from the local index as it is, without a new poll.
+ */
 
 import type { HealthView } from '../../../../operations/health.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
@@ -23,7 +27,10 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
   };
 }
 
-/** Returns the health monitor's last result if the subscription's task has not run since. Any change on the chain would have woken it. */
+/**
+ * Returns the cached snapshot and health, if the subscription's task has not run since the monitor's last check.
+ * They are still valid then, because any relevant change on the chain would have woken the task.
+ */
 export function restingState(
   member: Member,
   subscription: Subscription,
@@ -39,7 +46,7 @@ export function restingState(
 type NetworkFacts = Pick<SubscriptionFacts, 'connection' | 'error'>;
 const readingNetwork = new WeakMap<Member, Promise<NetworkFacts>>();
 
-/** The monitor examines all subscriptions at once, and they share this reading. */
+/** Reads the state of the network. The monitor examines all subscriptions at once, so concurrent calls share one read. */
 function networkFacts(member: Member): Promise<NetworkFacts> {
   const read = async () => ({
     connection: await neededParts(member, 'subscription'),
@@ -57,7 +64,10 @@ interface ChainFacts {
 }
 const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
 
-/** A fleet's machine is read again only after its task has run. Any change on the chain would have woken that. */
+/**
+ * Reads a subscription's state from the chain index.
+ * For a fleet's machine, the result is cached until its task runs again, because any relevant change on the chain wakes that task.
+ */
 async function chainFacts({ participant: { index, memory } }: Member, subscription: Subscription): Promise<ChainFacts> {
   const { task, record, lastSnapshot } = subscription;
   const known = lastChainFacts.get(subscription);
@@ -89,7 +99,7 @@ async function factsOf(member: Member, subscription: Subscription, nowMs: number
   return {
     state: stateOf(snapshot),
     isFeedEnded: versions.newest.ended,
-    // Comparing two versions is slow, and only an overdue subscription needs it.
+    // This is a getter because comparing two versions is slow, and only an overdue subscription needs the result.
     get hasNewVersion() {
       return subscription.newVersion(snapshot) !== null;
     },

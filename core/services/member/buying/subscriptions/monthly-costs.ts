@@ -1,11 +1,17 @@
-/** Adds up a subscription's payments by month. */
+/**
+ * Adds up a subscription's payments by month, for the buyer's overview of costs. A feed is paid in numbered periods of fixed length, and a
+ * `PaidRun` is a range of consecutive periods with the same price. Each payment counts in the month in which its period starts.
+ */
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import type { PaidRun } from '../../../../sharing/listings/feed-books.ts';
 
-/** Later periods count in this month. An offer that was bought by hand can name a period that is too late for a Date. */
+/** All later periods are counted in this month, because an offer that was bought by hand can name a period beyond the range of a Date. */
 const LAST_MONTH_MS = Date.UTC(9999, 0);
 
-/** Returns the oldest month first. Period numbers count days or hours of the feed's own calendar, so the UTC functions give its months. */
+/**
+ * Returns the number of paid periods and their cost for each month, oldest first.
+ * Period numbers already count days or hours in the feed's own time zone, so the UTC functions give the feed's local months.
+ */
 export function monthlyCosts(runs: readonly PaidRun[], periodSeconds: number): SubscriptionView['months'] {
   const periodMs = 1000 * periodSeconds;
   const sums = new Map<number, { paid: number; wei: bigint }>();

@@ -1,4 +1,8 @@
-/** Finds the member's unfinished subscriptions that no home of this computer runs, as after a restore from the recovery phrase. */
+/**
+ * Finds the member's subscriptions that are unfinished on the chain, but that no home on this computer runs. This happens after a restore
+ * from the recovery phrase, which brings back the keys but not the stored subscriptions. Each one belongs to a pseudonym, or to a delegate
+ * (a separate home that ran unattended for the member). A pseudonym's subscription can be rebuilt from its requests and continued.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -21,7 +25,7 @@ interface Found {
   readonly subscriptionId: Hex;
   readonly listingId: Hex;
   readonly buyer: Hex;
-  /** A delegate, or the index of a pseudonym. */
+  /** Who has subscribed: a delegate, or the member's pseudonym with this index. */
   readonly holder: DelegateRecord | number;
   readonly first: number;
   readonly limits: Limits;
@@ -30,10 +34,13 @@ interface Found {
   readonly books: FeedBooks;
 }
 
-/** Reads only the chain, so the result includes subscriptions whose time has passed. */
+/**
+ * Returns the subscriptions that the chain shows and the home lacks.
+ * Listings are not read, so the result includes subscriptions whose time has passed.
+ */
 export async function findSubscriptions(participant: Participant): Promise<Found[]> {
   const known = await participant.records(subscriptionDocument);
-  // Only delegates that a restore has found count. A user who ends any other delegate stops its subscriptions on purpose.
+  // Consider only the delegates that a restore has rediscovered. A user who ends any other delegate stops its subscriptions on purpose.
   const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
   const requests = await subscriptionRequests(participant, await ownAddresses(participant));
 
@@ -58,7 +65,10 @@ export async function findSubscriptions(participant: Participant): Promise<Found
   return found;
 }
 
-/** Whether the buyer has closed a request to stop. Ending a lost delegate also closes its requests, but only after its revocation. */
+/**
+ * Whether the buyer closed this request in order to stop the subscription.
+ * Ending a lost delegate also closes its requests, so a closing after the account's revocation does not count.
+ */
 function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise<boolean> {
   return index.read((tables) => {
     const [closed] = tables.named('Closed', requestId);
@@ -72,7 +82,10 @@ async function readBooks(participant: Participant, account: ChainAccount, listin
   return (await bookkeeper.read().finally(bookkeeper.close)).books;
 }
 
-/** Returns the user's link if it is for this feed. An unlisted feed needs it, because the chain lacks the link's secret. */
+/**
+ * Returns the user's link if it is for this feed, and otherwise the listing's id.
+ * An unlisted feed can be read only with the link, which holds a secret that is not on the chain.
+ */
 const linkFor = ({ listingId }: Found, link = '') => (listingNameIn(link)?.listingId === listingId ? link : listingId);
 
 export async function foundViews(participant: Participant, link?: string): Promise<FoundSubscriptionView[]> {
@@ -80,7 +93,7 @@ export async function foundViews(participant: Participant, link?: string): Promi
   return views.filter((view) => view !== null);
 }
 
-/** Returns null if nothing is left to buy. */
+/** Describes a found subscription for the user. Returns null if nothing is left to buy. */
 async function foundView(participant: Participant, found: Found, link: string | undefined): Promise<FoundSubscriptionView | null> {
   const { subscriptionId, listingId, buyer, holder, first, limits, request, books } = found;
   const bought = await periodsBought(participant, await ownAddresses(participant), listingId);

@@ -1,4 +1,8 @@
-/** Defines the document in which a home stores a subscription. Purchases and payments are not in it, because the chain has them. */
+/**
+ * Defines the document in which a home stores a subscription, a buyer's standing order for a feed.
+ * A feed is sold in numbered periods, so the document has the first and last period, along with the accepted listing, the budget and the
+ * output table. Purchases and payments are not stored, because they are read from the chain.
+ */
 
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
@@ -33,13 +37,16 @@ const recordSchema = z.strictObject({
   announced: z.array(runShape).optional(),
   /** Only for a fleet's machine whose periods are checked against the template. */
   checks: storedChecksSchema.optional(),
-  /** The offers whose failed deliveries the buyer has looked at. */
+  /** The offers whose data failed its check, and after which the user has chosen to resume buying. */
   acknowledged: z.array(z.string()),
   /** The keys of the latest warnings of which the user has been notified. */
   told: z.array(z.string()),
 });
 export type StoredSubscription = z.infer<typeof recordSchema>;
-/** With `fleet`, the destination is that fleet's, and not the stored one. */
+/**
+ * A subscription's effective settings.
+ * If the feed belongs to a fleet, `fleet` is set, and the fleet's table replaces the stored destination.
+ */
 export type SubscriptionRecord = StoredSubscription & Pick<Destination, 'fleet'>;
 
 export const subscriptionDocument = documentFamily('subscription-', recordSchema);

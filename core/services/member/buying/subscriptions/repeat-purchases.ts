@@ -1,6 +1,7 @@
 /**
- * Stops a member from paying for periods of a feed that another of its accounts has bought: a pseudonym, a delegate or a predecessor.
- * The purchase rules cannot do this, because they see only the subscribing pseudonym (rule B3 in docs/spec/subscriptions.md).
+ * Stops a member from paying twice for the same periods of a feed. A member can buy through several accounts: its pseudonyms, its delegates
+ * (separate homes on unattended computers), and a delegate's predecessors. The purchase rules see only the subscribing account (rule B3 in
+ * docs/spec/subscriptions.md), so this file checks the others when a subscription is added or extended.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -39,7 +40,7 @@ export async function periodsBought(participant: Participant, buyers: readonly H
 
 /**
  * Refuses a subscription that includes periods which another of the member's accounts has bought, unless the user chose to pay again.
- * It cannot skip those periods, because the owner offers the oldest period first and waits until it is bought.
+ * The subscription could not simply skip those periods, because the owner offers the oldest period first and waits until it is bought.
  * @throws AppError `PERIODS_BOUGHT_BEFORE`
  */
 export async function requireNotBoughtBefore(participant: Participant, record: SubscriptionRecord): Promise<void> {

@@ -1,6 +1,7 @@
 /**
- * Deletes the home's copy of old deliveries, for a subscription with `keepDays` (docs/spec/deliveries.md, "The home's copy").
- * The record of a purchase stays, so its data is never fetched again.
+ * Frees disk space for subscriptions with a `keepDays` limit. Each delivery (one bought period of a feed) is stored in the home and also
+ * written to the buyer's table. This file deletes the home's copy once it is old enough and the table is known to have it
+ * (docs/spec/deliveries.md, "The home's copy"). The record of the purchase stays, so its data is never fetched again.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -78,13 +79,16 @@ function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number
   return new Set(copies.flatMap(({ period }) => snapshot.books.deliveryFor(period, covered)?.period ?? []));
 }
 
-/** Returns the copies that a subscription does not need. It reads the table again, because the collector's comparison may be outdated. */
+/**
+ * Returns those of `copies` that this subscription does not need any more.
+ * The table is read again, because the result of the last comparison with it may be outdated.
+ */
 async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
   const snapshot = await subscription.snapshot();
   const { record } = subscription;
   const needed = periodsCovered(snapshot, copies);
   const before = firstRetained(subscription, snapshot, nowMs);
-  // A copy stays until its delivery is announced, because the event reads the data.
+  // Keep a copy until its `delivery` event has been sent, because building that event reads the data.
   const announced = new PeriodSet(record.announced);
   const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);

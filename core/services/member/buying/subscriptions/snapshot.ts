@@ -1,4 +1,8 @@
-/** Derives a subscription's state and warnings from a snapshot of its books and its record. */
+/**
+ * Derives a subscription's state, such as running or paused, and the warnings that its user sees. A subscription buys a feed one period
+ * (such as an hour) at a time, within a budget. These functions read only a `Snapshot`, which joins the stored settings with the *books*:
+ * the subscription's requests, offers and payments on the chain.
+ */
 import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import {
@@ -25,11 +29,11 @@ export interface Snapshot extends Standing {
   readonly gaps: ReadonlyMap<number, LocalizedText | null>;
 }
 
-/** A warning comes when this share of the budget or of the time is left. */
+/** The user is warned when only this fraction of the budget or of the time is left. */
 const WARNING_SHARE = 0.1;
 const WARNING_SECONDS_MAX = 7 * 86_400;
 
-/** The deliveries that the buyer must look at before the subscription goes on. */
+/** Returns the failed deliveries that the user must acknowledge before the subscription buys again. */
 export function failedDeliveries(snapshot: Snapshot): FeedOffer[] {
   return doubtsOf(snapshot).filter(({ offerId, state }) => state !== 'sold' || snapshot.refused.has(offerId));
 }
@@ -48,12 +52,15 @@ export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
   return periodsLeft(snapshot) === 0 && !isBuying ? 'used-up' : 'running';
 }
 
-/** Whether a subscription blocks a second one to its feed. A used-up one does, or a repeated command would renew its budget. */
+/**
+ * Whether a subscription is still active, and so blocks a second subscription to its feed.
+ * One with a used-up budget counts as active, because a repeated command would otherwise renew the budget.
+ */
 export function holdsFeed(snapshot: Snapshot): boolean {
   return !['stopped', 'ended'].includes(stateOf(snapshot));
 }
 
-/** Returns the last period of the subscription that has ended. It is below `first` if none has. */
+/** Returns the subscription's latest period that is already over. The result is below `first` if there is none. */
 export function lastEndedPeriod(standing: Standing): number {
   return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
 }

@@ -1,4 +1,8 @@
-/** The results of checking an invited machine's periods against the template, as its subscription stores them. */
+/**
+ * Stores the results of checking a machine's data against its fleet's template. The template's *promise* says which value ranges and how
+ * many readings are expected. Each delivered period has either met it, has values outside their range, or is incomplete. The results are
+ * saved in the subscription's record as ranges of period numbers, with details (a `Miss`) for the latest failures.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
@@ -21,7 +25,7 @@ export const storedChecksSchema = z.strictObject({
 export type StoredChecks = z.infer<typeof storedChecksSchema>;
 type NotedMiss = StoredChecks['misses'][number];
 
-/** An added column promises nothing, so it leaves the hash as it is. */
+/** Hashes what the template expects of the data. A column that is added later has no expectations, so it does not change the hash. */
 function promiseHash({ columns, promise }: Template): string {
   const rates = columns.flatMap(({ title, intervalMs }) => (intervalMs === undefined ? [] : [title, intervalMs]));
   const ranges = promise.between.map(({ title, low, high }) => [title, low, high]);
@@ -34,7 +38,10 @@ export class CheckResults {
   readonly misses: Map<number, NotedMiss>;
   readonly #promise: string;
 
-  /** A fleet that is created again can have another promise. The stored results then do not count. */
+  /**
+   * Loads the stored results, unless they were checked against another promise.
+   * That can happen if the fleet was dissolved and created again.
+   */
   constructor(template: Template, stored: StoredChecks | undefined) {
     this.#promise = promiseHash(template);
     const valid = stored?.promise === this.#promise ? stored : undefined;

@@ -1,6 +1,8 @@
 /**
- * Runs one subscription (docs/spec/subscriptions.md). A round reconciles its requests, buys at most one period, and fills its table.
- * Invariant: it publishes and buys only through a guard, which reads the rules again at the moment of signing.
+ * Runs one subscription, which automatically buys each period (such as an hour) of a feed (docs/spec/subscriptions.md).
+ * Each round of its background task keeps a request open on the chain, buys at most one offered period, and writes the paid data into the
+ * buyer's table. Decisions are based on the *books*: the subscription's requests, offers and payments on the chain.
+ * Invariant: it publishes and buys only through a guard, which checks the rules again at the moment of signing.
  */
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -52,12 +54,12 @@ import { TemplateChecks } from './template-checks.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
 /**
- * The pauses between two rounds: at rest, and while an offer waits for something that no event announces.
- * A fleet's machine rests longer, because version-watch.ts wakes it for a new version.
+ * The pause between two rounds. `rest` is the default. `machine` is for a fleet's machine, and is longer because version-watch.ts wakes it
+ * for a new version. `waiting` applies while an offer waits for something that no event announces.
  */
 const PAUSE_MS = { rest: 10 * 60_000, machine: 60 * 60_000, waiting: 15_000 };
 const NOTIFIED_MAX = 20;
-/** The keys of the warnings that the health monitor announces. */
+/** Matches the keys of the warnings that get no notice here, because the health monitor already announces them. */
 const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
 export class Subscription {
@@ -69,7 +71,10 @@ export class Subscription {
   readonly versions: Versions;
   readonly contents: Contents;
   readonly checks: TemplateChecks;
-  /** The open offers whose purchase failed because of the offer. They are skipped for a while, so that they hold up no others. */
+  /**
+   * The open offers whose purchase failed through a fault of the offer.
+   * They are skipped for a while, so that they do not block other offers.
+   */
   readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
   readonly #member: Member;
   readonly #account: ChainAccount;
@@ -79,7 +84,7 @@ export class Subscription {
   readonly #events: DeliveryEvents;
   readonly #fleets: FleetRecords;
   #stored: StoredSubscription;
-  /** `record` is read often, so it is joined only after a change. */
+  /** Caches the stored record merged with its fleet's destination, because `record` is read often. */
   #joined: { readonly stored: StoredSubscription; readonly destination: object; readonly record: SubscriptionRecord } | undefined;
   #mustRefill = false;
 
@@ -117,13 +122,15 @@ export class Subscription {
     return this.#joined.record;
   }
 
-  /** The name in notices. Many machines of a fleet can have the same title. */
+  /** The name to show in notices. A fleet's machine goes by its own name, because many machines' feeds can have the same title. */
   get name(): string {
     const { fleet, listing } = this.record;
     return fleet === undefined ? listing.title : `${fleet.name}: ${fleet.machine}`;
   }
 
-  /** Call it after the destination has changed. The next fill then tries everything again. */
+  /**
+   * Makes the next round compare all paid periods with the table again, and retry failed ones. Call this after the destination has changed.
+   */
   refill(): void {
     this.#mustRefill = true;
     this.task.wake();
@@ -132,7 +139,7 @@ export class Subscription {
   save(change: Partial<StoredSubscription>): Promise<void> {
     return this.#saving(async () => {
       const record = { ...this.#stored, ...change };
-      // The user may accept a version while an earlier one is being adopted.
+      // Never go back to an older version. The user may have accepted a newer one while `adoptVersion` was running.
       if (record.listing.version < this.record.listing.version) return;
       if (record.listing.version > this.record.listing.version) await keepVersion(this.#member.participant, this.record.listing);
       await this.#member.participant.documents.save(subscriptionDocument(record.subscriptionId), record);
@@ -164,7 +171,10 @@ export class Subscription {
     });
   }
 
-  /** Reads the chain and the home. Later readings update the returned books in place. @throws AppError `CHAIN_UNREACHABLE` */
+  /**
+   * Reads the subscription's current state from the chain and the home. Later calls update the returned books in place.
+   * @throws AppError `CHAIN_UNREACHABLE`
+   */
   snapshot(): Promise<Snapshot> {
     const { participant } = this.#member;
     return participant.index.reading(async () => {
@@ -258,7 +268,10 @@ export class Subscription {
     await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
   }
 
-  /** Starts after the periods that the machine's earlier feeds have supplied. The new revision makes a request tell the owner. */
+  /**
+   * For a fleet's machine, moves the start past the periods that its earlier feeds have supplied.
+   * Raising the revision causes a new request, from which the owner learns the new start.
+   */
   async #skipEarlierFeeds(snapshot: Snapshot): Promise<Snapshot> {
     const { fleet, first } = this.record;
     if (fleet?.firstPeriod === undefined || fleet.firstPeriod <= first || !holdsFeed(snapshot)) return snapshot;
@@ -270,7 +283,10 @@ export class Subscription {
     return this.snapshot();
   }
 
-  /** Accepts an invited machine's newest version, if that changes something and needs no decision. Returns whether it did. */
+  /**
+   * Automatically accepts the newest version of an invited customer's feed, if it changes something and the user need not decide on it.
+   * Returns whether it did.
+   */
   async #acceptByItself(snapshot: Snapshot): Promise<boolean> {
     const { fleet, listing } = this.record;
     const { newest } = this.versions;
@@ -303,7 +319,10 @@ export class Subscription {
     await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
   }
 
-  /** Each step runs even if another fails, because an unwritable table must not let a request lapse. */
+  /**
+   * Runs one round, and returns the pause before the next.
+   * Each step runs even if another fails, because an unwritable table must not let a request expire.
+   */
   async #round(caller: Caller): Promise<number | null> {
     this.collector.watch(this.task);
     const failures: unknown[] = [];
@@ -347,7 +366,8 @@ export class Subscription {
       });
 
     const work = await loadPurchase(this.#member.participant, offerId);
-    // An external chain can lose a purchase without a reconciliation. Buying would then do nothing, and the rounds would never pause.
+    // Skip an offer that this home has already bought. An external chain can lose a purchase without the home being reconciled.
+    // Buying again would do nothing, and the rounds would repeat without a pause.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
       const reason = say`This computer has bought this offer, but the chain shows it as open.`;
       this.setAside.set(offerId, { reason, atMs: this.#member.participant.clock.nowMs() });
@@ -409,7 +429,7 @@ export class Subscription {
     if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
     const about = { kind: 'subscription', id: this.subscriptionId, side: 'consumer' } as const;
     for (const [, warning] of fresh) {
-      // The log of `vouchsafe run` shows only the title of a notice.
+      // Log the warning too, because the log of `vouchsafe run` shows only the title of a notice.
       host.log(english(warning));
       host.notify('notice', { about, title: say`Subscription "${this.name}"`, body: warning });
     }

@@ -1,4 +1,8 @@
-/** Handles the operations on subscriptions, and runs the subscriptions in the background (docs/spec/subscriptions.md). */
+/**
+ * Handles the operations that add, list, change and stop subscriptions. A subscription is a buyer's standing order for a feed: it buys each
+ * new period of data, and writes it into a table. This class holds all subscriptions of a home, starts their background tasks, and holds
+ * the records of the fleets, which group several feeds into one table (docs/spec/subscriptions.md).
+ */
 
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -44,7 +48,7 @@ export class Subscriptions implements Feature<'subscription.'> {
   readonly cleanup: Task;
   readonly versionWatch: VersionWatch;
   readonly #member: Member;
-  /** Newest first. A search of `all` for each machine would take long in a large fleet. */
+  /** The subscriptions of each listing, newest first. Searching `all` for each machine would be slow in a large fleet. */
   readonly #byListing: Map<Hex, Subscription[]>;
   #hasBegun = false;
 
@@ -120,7 +124,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     return [...this.all.map(({ record }) => record), ...this.fleets.all].flatMap(({ into }) => into ?? []);
   }
 
-  /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
+  /** Returns the subscription with this id, or with this unique prefix of an id. @throws AppError `SUBSCRIPTION_UNKNOWN` */
   find(id: string): Subscription {
     return requireById(this.all, id);
   }
@@ -138,7 +142,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     return subscriptionView(this.#member, subscription);
   }
 
-  /** Repeating the command with the same choices returns the existing subscription. */
+  /** Creates a subscription. Repeating the command with the same choices returns the existing subscription. */
   async #add(request: RequestOf<'subscription.add'>, caller: Caller): Promise<Subscription> {
     const record = await newRecord(this.#member, request, caller);
     const fleet = checkFleet(this.fleets, record);
@@ -184,7 +188,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     try {
       await subscription.reconcileRequests(caller);
     } catch (error) {
-      // The user has seen the subscription fail, so it must not buy later.
+      // Remove the subscription again. The user sees that it has failed, so it must not start buying later.
       await subscription.close();
       await participant.documents.remove(subscriptionDocument(record.subscriptionId));
       throw error;

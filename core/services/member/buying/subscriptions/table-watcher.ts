@@ -1,4 +1,8 @@
-/** Checks one table regularly, for all subscriptions that write into it (docs/spec/deliveries.md, "Repair"). */
+/**
+ * Regularly checks a buyer's output table for lost or damaged files. One watcher serves all subscriptions that write into the table, its
+ * *writers*, of which a fleet has one for each machine. The watcher wakes the writers whose data is missing, and one writer if the table
+ * needs *upkeep* (repair or compaction). See docs/spec/deliveries.md, "Repair".
+ */
 
 import { contentIdOf, type GrowingTarget, type Holdings, type TableStatus } from '../../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError, isCancelled } from '../../../../base/app-error.ts';
@@ -9,15 +13,18 @@ import type { Member } from '../../work/member.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { SubscriptionRecord } from './record.ts';
 
-/** Each request to a bucket costs money. */
+/** The time between two checks. A bucket is checked rarely, because each request to it costs money. */
 const CHECK_MS = { disk: 40_000, bucket: 30 * 60_000 };
-/** How long a failure counts for the other writers. It is longer than the pause before the failed writer's retry. */
+/**
+ * How long the other writers reuse one writer's failure instead of trying themselves.
+ * This is longer than the pause before the failed writer's retry.
+ */
 const FAILURE_MS = 120_000;
 
 export interface TableWriter {
   /** Returns whether the table has lost any of the writer's periods. A snapshot that the writer has checked before is skipped. */
   findLosses(snapshotId: string, signal: AbortSignal): Promise<boolean>;
-  /** Asks the writer for a fill, which also does the table's upkeep and shows its errors. */
+  /** Asks the writer to write its missing data. The writer then also does the table's upkeep, and shows any error. */
   wake(): void;
 }
 
@@ -32,7 +39,10 @@ export class TableWatcher {
   readonly #notice: Omit<Notice, 'body'>;
   readonly #pauseMs: number;
   readonly #writers = new Set<TableWriter>();
-  /** Only the writer that has met a failure tries again. Otherwise a fleet would wait for a silent bucket once for each machine. */
+  /**
+   * The latest failure of each step.
+   * Only the writer that failed retries, because a fleet would otherwise wait for an unresponsive bucket once for each machine.
+   */
   readonly #failures = new Map<Step, { readonly writer: TableWriter; readonly error: AppError; readonly atMs: number }>();
   #task: Task | undefined;
   #snapshotId: string | undefined;
@@ -79,7 +89,7 @@ export class TableWatcher {
       if (failure !== undefined) throw failure;
       return this.#attempt('read', writer, tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
     });
-    // The other writers may have lost periods too.
+    // The table has changed, so check it soon: the other writers may have lost data too.
     if (holdings.snapshotId !== this.#snapshotId) this.#task?.wake(CHECK_MS.disk);
     return holdings;
   }
@@ -93,7 +103,7 @@ export class TableWatcher {
     });
   }
 
-  /** The user gets one notice, however many writers find the damage. */
+  /** Notifies the user that the table is damaged. Only one notice is sent, however many writers find the damage. */
   reportDamage(damaged: readonly string[]): void {
     this.#reports++;
     if (this.#reports > 1) return;
@@ -111,7 +121,7 @@ export class TableWatcher {
       if (this.#reports === reports) this.#reports = 0;
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // The fill meets the same error, and shows it on the subscription.
+      // Wake a writer, which will get the same error and show it on its subscription.
       (this.#failures.get('read')?.writer ?? this.#nextWriter())?.wake();
     }
     return this.#pauseMs;

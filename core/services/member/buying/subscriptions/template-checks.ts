@@ -1,5 +1,7 @@
 /**
- * Checks each period of an invited machine against its fleet's template, once (docs/spec/fleets.md, "Invited machines").
+ * Checks a machine's delivered data against its fleet's template, which says what value ranges and how many readings are expected. This is
+ * needed where the feed itself does not promise them, as with the machines of invited customers. Each period (such as an hour) is checked
+ * once, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines").
  * Invariant: a period's result is stored before its rows reach the table. The home's copy is deleted only after that.
  */
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
@@ -18,7 +20,7 @@ import { absentIn, isChecked } from './fleet-rules.ts';
 import type { StoredSubscription, SubscriptionRecord } from './record.ts';
 import { CheckResults } from './stored-checks.ts';
 
-/** How long a period that is outside its range, or skipped, needs attention. It outlasts a weekend. */
+/** How long a machine is flagged after a period was skipped or had values outside their range. Three days outlast a weekend. */
 export const ATTENTION_MS = 3 * DAY_MS;
 
 interface SubscriptionPort {
@@ -40,7 +42,7 @@ export class TemplateChecks {
     this.#subscription = subscription;
   }
 
-  /** Undefined if the feed promises all that its fleet's template asks for. */
+  /** The results so far. Undefined if no checks are needed, because the feed is in no fleet or promises all that the template asks for. */
   get results(): CheckResults | undefined {
     const { fleet, checks } = this.#subscription.record;
     if (fleet === undefined || !isChecked(fleet)) return undefined;
@@ -57,7 +59,7 @@ export class TemplateChecks {
     return this.results?.misses.values().some(({ miss, checkedMs }) => miss.kind === 'range' && nowMs - checkedMs < ATTENTION_MS) ?? false;
   }
 
-  /** Makes the next update look for the data that was absent. */
+  /** Makes the next `update` retry the periods whose data was absent. */
   reset(): void {
     this.#known = undefined;
   }
@@ -87,7 +89,7 @@ export class TemplateChecks {
     this.#isSaved = true;
   }
 
-  /** Returns what the table and the export say about a delivery whose data is in the home. */
+  /** Returns the values of the check columns that the table and exports get for a delivery. Its data must be in the home. */
   async written(delivery: Delivered, template: Template): Promise<WrittenCheck> {
     const { results } = this;
     const isMet = results === undefined || results.resultOf(delivery.period) === 'met';
@@ -104,7 +106,7 @@ export class TemplateChecks {
     const { host } = this.#member;
     const { record, name } = this.#subscription;
     const body = describeMiss(miss);
-    // The log of `vouchsafe run` shows only the title of a notice.
+    // Log the details too, because the log of `vouchsafe run` shows only the title of a notice.
     host.log(`${name}: ${english(body)}`);
     const about = { kind: 'subscription', id: record.subscriptionId, side: 'consumer' } as const;
     host.notify('notice', { about, title: say`"${name}" has left its range`, body });

@@ -1,4 +1,8 @@
-/** Notices each minute which listings of the fleets' machines have a new version, with few requests (docs/spec/background-work.md). */
+/**
+ * Detects when the owner of a fleet's machine publishes a new version of the feed's listing. A fleet can have hundreds of machines, so
+ * reading every listing would take too many requests. Instead, this task asks the storage nodes once a minute for all version numbers, and
+ * reads only the listings that have changed (docs/spec/background-work.md).
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { readVersionNumbers } from '../../market/catalogue/read-version-numbers.ts';
@@ -7,22 +11,25 @@ import { holdsFeed } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 60_000;
-/** How often each listing is read if the storage nodes cannot name many versions at once. */
+/** How often each listing is read if the storage nodes cannot report many version numbers at once. */
 const ONE_BY_ONE_MS = 10 * 60_000;
 
 export class VersionWatch {
-  /** Each gets the newest known version of each machine's listing, once a minute. */
+  /** Called once a minute with the newest known version of each machine's listing. */
   readonly listeners: ((versions: ReadonlyMap<Hex, number>) => void)[] = [];
   readonly #member: Member;
   readonly #all: readonly Subscription[];
   readonly #task: Task;
-  /** What the nodes had named when each listing was last read. A node that names a false version thus causes only one reading. */
+  /**
+   * The version numbers that the storage nodes had reported when each listing was last read.
+   * A node that reports a false version therefore causes only one read.
+   */
   readonly #named = new WeakMap<Subscription, string>();
 
   constructor(member: Member, all: readonly Subscription[]) {
     this.#member = member;
     this.#all = all;
-    // The health of each machine shows that the storage nodes do not answer.
+    // This task raises no notice when it fails, because each machine's health already shows that the storage nodes do not answer.
     this.#task = member.scheduler.add({
       name: 'versions of machines',
       run: (signal) => this.#check(signal),

@@ -1,4 +1,8 @@
-/** Reads and compares the versions of a subscribed listing: the newest, and those under which periods were bought. */
+/**
+ * Reads and compares the versions of a subscribed feed's listing. The owner publishes a new version to change, for example, the price or
+ * the columns. A subscription stays with the version that the buyer has accepted, but also needs the newest version, and those under which
+ * earlier data was bought.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -19,7 +23,10 @@ import { readBoughtVersion } from './bought-versions.ts';
 export class Versions {
   readonly link: string;
   newest: Listing;
-  /** The newest working hours, which apply without acceptance. Until the first refresh, they are those of the accepted version. */
+  /**
+   * The feed's newest working hours, which apply even if the buyer has not accepted that version.
+   * Until the first refresh, they are those of the accepted version.
+   */
   calendar: Calendar;
   readonly #participant: TradingHome;
   readonly #subscribed: KnownListing;
@@ -36,7 +43,7 @@ export class Versions {
     this.#known.set(listing.version, listing);
   }
 
-  /** Whether the last attempt to read the newest version is that long ago. */
+  /** Whether at least `ageMs` have passed since the last attempt to read the newest version. */
   isOlderThan(ageMs: number): boolean {
     return Math.abs(this.#participant.clock.nowMs() - this.#readAtMs) >= ageMs;
   }
@@ -55,7 +62,7 @@ export class Versions {
     }
   }
 
-  /** @throws the errors of {@link readListing} */
+  /** Returns one version of the listing, and caches it. @throws the errors of {@link readListing} */
   async read(version: number): Promise<Listing> {
     const listing = this.#known.get(version) ?? (await readBoughtVersion(this.#participant, this.#subscribed, version));
     this.#known.set(version, listing);
@@ -80,7 +87,10 @@ export async function readRequested(
   });
 }
 
-/** Whether a subscription can go on under `next`. With other periods, the same readings could be paid again under other numbers. */
+/**
+ * Whether a subscription can switch from `current` to `next`. The periods in which the feed is sold must stay the same, because the same
+ * readings could otherwise be paid again under other period numbers.
+ */
 export function isSuccessor(current: Listing, next: Listing): boolean {
   if (next.version <= current.version || next.ended || next.sealedData !== current.sealedData) return false;
   const keepsColumns = current.columns.every(({ title, unit }, at) => next.columns[at]?.title === title && next.columns[at].unit === unit);

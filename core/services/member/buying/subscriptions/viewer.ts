@@ -1,4 +1,7 @@
-/** Supplies the viewer with a subscription's data: the paid periods whose checked data is in the home. */
+/**
+ * Supplies the app's charts with a subscription's data. A feed is bought in periods, such as hours, and each paid period whose checked data
+ * is in the home becomes one chunk of a `Viewer`. This file also gives the chart the state of each period, so that it can explain gaps.
+ */
 import { stat } from 'node:fs/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
@@ -26,7 +29,10 @@ const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; r
 /** Enough for one chart. The cache needs a limit, because a user may look through all machines of a fleet. */
 const VIEWERS_MAX = 2 * SERIES_READ_MAX;
 
-/** `subject` is the subscription or machine, and `viewed` is what `create` reads. */
+/**
+ * Returns the cached viewer of `subject` (a subscription or a machine), or calls `create` if its data has changed.
+ * `viewed` lists the subscriptions that `create` reads.
+ */
 export async function cachedViewer(
   participant: ReadingHome,
   subject: object,
@@ -54,7 +60,7 @@ export function subscriptionViewer(participant: ReadingHome, { subscription: { r
   const { folders } = participant;
   const { cadence, listingId } = snapshot.subscribed;
   const chunks = deliveredChunks(participant, snapshot);
-  // A subscriber gets the added columns of a version that it has not accepted.
+  // Include the columns that newer versions of the listing add, because a subscriber receives them even without accepting those versions.
   const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
   const series = listedSeries({ ...record.listing, columns, cadence });
   return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
@@ -96,7 +102,10 @@ export function subscriptionPeriods(subscription: Subscription, snapshot: Snapsh
   return joinPeriods(cadence, periods);
 }
 
-/** `viewed` has the subscriptions of one machine. */
+/**
+ * Returns the problems of one machine within a time range, such as skipped periods or values outside their limits.
+ * `viewed` holds the machine's subscriptions.
+ */
 export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): PeriodFinding[] {
   const [newest] = viewed;
   if (newest === undefined) return [];
@@ -106,7 +115,10 @@ export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): 
   return findings.filter(({ endMs }) => endMs > from).slice(-FINDINGS_MAX);
 }
 
-/** A buyer has no readings of an unsold period, so there is no cause to show. */
+/**
+ * Describes the period that contains `atMs`.
+ * `cause` is always null, because a buyer lacks the readings that would explain why a period was not sold.
+ */
 export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
   if (view === undefined) return null;

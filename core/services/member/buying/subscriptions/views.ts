@@ -1,4 +1,8 @@
-/** Builds the views of a subscription and of its periods. */
+/**
+ * Builds what the app and the command line show about a subscription: its state, costs and warnings, and the list of its periods. A period
+ * is the time span, such as an hour, in which a feed is sold. Whether a period is paid, waiting, refused or missing follows from the
+ * subscription's *books*, its record of the offers and payments on the chain.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -182,7 +186,7 @@ async function measure({ collector, contents, record }: Subscription, snapshot: 
     } catch (error) {
       if (!isAppError(error)) throw error;
       view.reason ??= say`Its coverage is unknown. ${sentenceOf(error.sentences.what)}`;
-      // Each further period would wait for the storage nodes again.
+      // Stop here, because each further period would wait for the unreachable storage nodes again.
       if (error.code === 'CATALOGUE_UNREACHABLE') return;
     }
   }
@@ -278,7 +282,8 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
   const { B1, B15, B4, B5, B16, B13 } = purchaseRules;
   const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
   if (lasting !== null) return { state: 'missing', reason: lasting };
-  // Rule B7 refuses every offer while another period is being bought. That is normal, unless a delivery has failed its check.
+  // Ignore the rule that refuses every offer while another period is being bought (rule B7).
+  // That wait is normal, unless a delivery has failed its check.
   const { B7: _, ...others } = purchaseRules;
   return { state: 'waiting', reason: refusalOf(offer, snapshot, failedDeliveries(snapshot).length > 0 ? purchaseRules : others) };
 }

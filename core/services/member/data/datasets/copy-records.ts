@@ -1,4 +1,8 @@
-/** Stores which datasets a delegate has copied in order to sell them. Exclusive offers need this even after a dataset is deleted. */
+/**
+ * Records which of a member's datasets were copied to a delegate, a separate home that sells them from an unattended computer.
+ * A copy has its own dataset id but the same readings, so the member must consider the copies before promising a buyer exclusivity.
+ * The record is therefore kept even after the dataset is deleted.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -10,7 +14,7 @@ const copiedSchema = z.strictObject({
   datasetId: hexOfLength(32),
   /** Whether the delegate may make an offer at any moment. The member then makes no exclusive offer of these readings. */
   isOnSale: z.boolean(),
-  /** The delegate's copies and their parts. */
+  /** The dataset ids of the delegate's copies, and of the parts that were cut from them. */
   copyIds: z.array(hexOfLength(32)),
 });
 export type Copied = z.infer<typeof copiedSchema>;
@@ -21,7 +25,7 @@ export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
   return participant.records(copiedDocument);
 }
 
-/** Returns an empty record if the dataset was never copied. */
+/** Returns the record of a dataset's copies, or an empty record if it was never copied. */
 export async function copyRecordOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
   return (await documents.load(copiedDocument(datasetId))) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
 }

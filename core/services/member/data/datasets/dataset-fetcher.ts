@@ -1,4 +1,8 @@
-/** Fetches the member's own datasets back from the storage nodes. A document is saved only after its data is checked against the chain. */
+/**
+ * Downloads an owner's own datasets back from the storage nodes (proxies), for example after a restore from the recovery phrase.
+ * It gets each dataset's decryption key from the key service (PKG), decrypts the data, and rebuilds the dataset's document in the home.
+ * That document is saved only after the data has been checked against its record on the chain.
+ */
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
 import { holdsTable } from '../../../../adapters/datasets/table-folder.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -42,10 +46,13 @@ interface FetchOptions {
   readonly prepare?: (work: ReadyDataset) => Promise<void>;
 }
 
-/** The background work, an operation and a feed can all fetch the same dataset at once. */
+/** One mutex for each dataset, because the background work, an operation and a feed can all fetch the same dataset at once. */
 const mutexOf = createKeyedQueue<string>();
 
-/** Returns what a record must be sealed for, by the home's own documents. A forged chain could otherwise put readings into a share. */
+/**
+ * If the dataset belongs to a sealed (end-to-end encrypted) share, returns the listing and period for which its data must be signed.
+ * This comes from the home's own documents, because a forged chain could otherwise slip readings into a share.
+ */
 async function sealedForRecord(
   participant: Participant,
   { datasetId, salt, owner }: Pick<DatasetWork, 'datasetId' | 'salt' | 'owner'>,
@@ -72,7 +79,10 @@ export class DatasetFetcher {
     this.#isDeleted = deletionFinder(participant);
   }
 
-  /** @throws AppError if the PKG or the storage nodes cannot provide the dataset */
+  /**
+   * Restores one dataset, unless the home has it or the owner has deleted it.
+   * @throws AppError if the PKG or the storage nodes cannot provide the dataset
+   */
   fetch(keyed: Keyed<RecordedDataset>): Restored {
     return mutexOf(`${this.#participant.home} ${keyed.item.datasetId}`, () => this.#restore(keyed));
   }
@@ -87,7 +97,8 @@ export class DatasetFetcher {
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
 
     const record = await chain.dataRecord(datasetId);
-    // Some nodes may still have the data, for a buyer or because they were offline. The agenda repeats the deletion there.
+    // The owner had deleted this dataset.
+    // Some nodes may still have it, for a buyer or because they were offline, so store a deletion that the background work repeats there.
     if (record !== null && (await this.#isDeleted(keys, datasetId))) {
       const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
       const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
@@ -205,7 +216,7 @@ export class DatasetFetcher {
       } catch (error) {
         this.#options.signal?.throwIfAborted();
         if (!(error instanceof AppError)) throw error;
-        // A retired node may be switched off for good.
+        // Only a current node's failure counts as a temporary outage, because a retired node may be switched off for good.
         if (isTransient(error) && position < this.#participant.network.proxies.length) outage = error;
         reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
       }

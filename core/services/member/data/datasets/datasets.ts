@@ -1,4 +1,8 @@
-/** Lists, loads and deletes the datasets of a home, for both version 1 and version 2. */
+/**
+ * Lists, loads and removes the datasets in an owner's home.
+ * Each dataset has a document, its `DatasetWork`, which tracks its progress from `imported` to `ready` (recorded on the chain and able to
+ * be offered). These functions work for both the current dataset format (version 2) and the older version 1.
+ */
 
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -17,7 +21,7 @@ export const READS_AT_ONCE = 16;
 
 const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonly own: DatasetWork[] }>();
 
-/** Lists the datasets, without the periods of feeds. Returns the same array until one of these datasets changes. */
+/** Lists the datasets, except those that hold one period of a feed. Returns the same array until one of the listed datasets changes. */
 export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
   const all = await participant.records(datasetDocument, await otherDatasetDocuments(participant.documents));
   const last = lastListed.get(participant);
@@ -57,7 +61,11 @@ export async function requireDataset({ documents }: LocalHome, datasetId: Hex): 
   throw new AppError('DATASET_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: datasetId } });
 }
 
-/** A sealed dataset is offered only for its own listing, because no other buyer or judge could open it. @throws AppError `DATASET_SEALED` */
+/**
+ * Refuses a sealed dataset, which is encrypted for the partners of one share.
+ * It can be offered only for its own listing, because no other buyer or judge could open it.
+ * @throws AppError `DATASET_SEALED`
+ */
 export function requireUnsealed({ sealed, name }: DatasetWork): void {
   if (sealed === undefined) return;
   throw new AppError('DATASET_SEALED', {
@@ -76,7 +84,8 @@ export async function removeDataset(participant: TradingHome, datasetId: Hex, st
   await stop?.();
   // The background work may have begun to record the dataset before it stopped.
   await requireUnrecorded(participant, datasetId);
-  // No offer names the dataset, so only its parts and a delegate's copies can still need its lineage and terms.
+  // The dataset has no offers, so its lineage (where its data came from) and its terms of use are needed only if it has parts, or was
+  // copied to a delegate.
   const isUsed = (await hasParts(participant, datasetId)) || (await hasDocument(participant.documents, copiedDocument(datasetId)));
   await eraseDataset(participant, datasetId, { isUnused: !isUsed });
 }

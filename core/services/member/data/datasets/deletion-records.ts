@@ -1,6 +1,7 @@
 /**
- * The record that takes the place of a deleted dataset in the home. It holds no readings and no key.
- * Finished deletions have another prefix than unfinished ones, so the background work never reads them.
+ * Stores the tombstone that replaces a dataset after its owner deletes it.
+ * The record tracks which storage nodes have confirmed the deletion, and holds no readings and no key.
+ * Finished deletions are stored under another prefix than unfinished ones, so the background work never has to read them.
  */
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
@@ -19,13 +20,16 @@ const deletionSchema = z.strictObject({
   pseudonymIndex: z.int().min(0),
   askedAtMs: z.int(),
   state: z.enum(['deleting', 'deleted']),
-  /** What the storage nodes may hold. Null if the dataset was never encrypted. */
+  /** The hashes of the header and the encrypted file that the storage nodes may hold. Null if the dataset was never encrypted. */
   sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
-  /** Whether the catalogue is known to have no entry. */
+  /** Whether the catalogue is known to have no entry for the dataset. */
   isUnlisted: z.boolean(),
-  /** Whether to repeat the order at the nodes that have already confirmed it. A node may have restored its own backup. */
+  /** Whether to repeat the deletion at the nodes that have already confirmed it, because a node may have restored its own backup. */
   asksAll: z.boolean(),
-  /** Set if a feed's retention deletes one of its periods. Lists leave such a deletion out, and no record stays when it is finished. */
+  /**
+   * Set if a feed has automatically deleted one of its old periods.
+   * Such a deletion is not listed, and its record is removed once it is finished.
+   */
   ofFeed: z.literal(true).exactOptional(),
   nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32) })),
 });

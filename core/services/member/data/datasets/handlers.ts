@@ -1,4 +1,7 @@
-/** Handles the operations on the profile's datasets. */
+/**
+ * Handles an owner's operations on datasets: importing, listing, publishing and removing them, and cutting a part (a new dataset with
+ * chosen columns and rows). Publishing takes several slow steps, so it runs as a job in the agenda, the member's queue of background jobs.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
@@ -124,7 +127,8 @@ async function listDatasets(
 async function summarizeDatasets(member: Member): Promise<ResponseOf<'dataset.summary'>> {
   const { participant, agenda } = member;
   const { newestFirst, halfDone } = await datasetOverview(participant);
-  // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
+  // Find the datasets whose publishing is stuck.
+  // If its first step failed, a dataset is still `imported`, and only the agenda knows of the failure.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
   const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
   const views = await mapConcurrently([...atStart, ...halfDone], READS_AT_ONCE, (work) => datasetView(member, work, 0));
@@ -154,8 +158,8 @@ async function copyForRequest(member: Member, datasetId: Hex, requestId: Hex, ch
   const { requirement } = await requirePublishedRequest(participant, requestId);
   const source = await tableOfDataset(participant, datasetId);
   const known = await Matcher.of(participant).columnsOf(source);
-  // If only a part can meet the conditions, the offer of that part checks them.
-  // Columns that the owner chose get their units in any case. The copy then shows which conditions they meet.
+  // Ignore the request's conditions in two cases. If only a part of the dataset can meet them, they are checked when that part is offered.
+  // If the owner chose the columns, they get their units in any case, and the copy then shows which conditions they meet.
   const slots =
     chosen !== undefined || crossesPeriod(known, askedPeriod(requirement))
       ? requirement.slots.map((slot) => ({ ...slot, claims: [] }))

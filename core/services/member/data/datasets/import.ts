@@ -1,4 +1,7 @@
-/** Imports the files that an owner has chosen, in the app or with a command. It can also save the settings as a preset. */
+/**
+ * Imports the files that an owner has chosen, in the app or with a command, as one new dataset. The result includes a report of how the
+ * files were read and what was lost. On request, the import's settings are saved as a preset, for later files with the same columns.
+ */
 
 import { beyondSentences, withoutOriginal } from '../../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../../dataset/import/doubts.ts';
@@ -12,7 +15,11 @@ import type { LocalHome } from '../../home/ports.ts';
 import { importPresets, savePreset } from './import-presets.ts';
 import { importWithReport } from './tables.ts';
 
-/** Works offline. Columns without a unit get the one that `requirement` has for their title. @throws AppError `DATASET_*` */
+/**
+ * Imports the files, and works offline.
+ * If the import is for a buyer's request, columns without a unit get the unit that `requirement` asks for under their title.
+ * @throws AppError `DATASET_*`
+ */
 export async function importDataset(
   participant: LocalHome,
   request: ImportRequest,

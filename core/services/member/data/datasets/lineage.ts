@@ -1,4 +1,8 @@
-/** Reads and writes the lineage of datasets: the file, columns and rows that each comes from (core/sharing/lineage.ts). */
+/**
+ * Reads and writes the *lineage* of an owner's datasets: the files, columns and time range from which each dataset comes
+ * (core/sharing/lineage.ts). Lineages show which datasets hold the same readings, which matters for exclusive sales.
+ * They also link each part (a dataset cut from another one) to its source.
+ */
 
 import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -9,7 +13,7 @@ import { memoized } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasets, READS_AT_ONCE } from './datasets.ts';
 
-/** Save a lineage before the document of its dataset. A crash then leaves no dataset without one. */
+/** Stores a lineage. Call this before saving the dataset's own document, so that a crash cannot leave a dataset without a lineage. */
 export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
   return documents.save(lineageDocument(lineage.datasetId), lineage);
 }
@@ -35,7 +39,10 @@ export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<Table
 /** Caches the lineages that were derived from tables, which never change. The periods of feeds are too many to cache. */
 const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
 
-/** @throws AppError if the dataset has neither a stored lineage nor a readable table */
+/**
+ * Returns a dataset's stored lineage, or derives one from its table.
+ * @throws AppError if the dataset has neither a stored lineage nor a readable table
+ */
 export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise<Lineage> {
   const known = derived.get(participant) ?? new Map<Hex, Lineage>();
   derived.set(participant, known);

@@ -1,4 +1,8 @@
-/** Sends the owner's order to delete a dataset to the storage nodes, and finds such orders there after a restore. */
+/**
+ * Asks the storage nodes to delete an owner's dataset, and reports each node's answer.
+ * The deletion order carries a *mark*, derived from the owner's keys, which the nodes keep.
+ * When a home is restored, it looks for this mark, so that it does not bring a deleted dataset back.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
@@ -47,7 +51,10 @@ async function deleteAtNode(client: Client, datasetId: Hex, order: DeletionOrder
   }
 }
 
-/** A node of an earlier release knows no deletion order. It can still delete the encrypted file, once no receipt promises its delivery. */
+/**
+ * The fallback for a node of an earlier release, which does not support deletion orders.
+ * Such a node can still delete the encrypted file, once it has no outstanding promise to deliver it.
+ */
 async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder, signal: AbortSignal): Promise<NodeResponse['state']> {
   try {
     await client.deleteCiphertext(ciphertextHash, signal);

@@ -1,5 +1,6 @@
 /**
- * Handles the operations that need only the files of a home. This module loads nothing for the chain or for proofs.
+ * Handles the operations that need only the files of a home: listing datasets, and listing or removing import presets (saved import
+ * settings). This module loads nothing for the chain or for proofs.
  * A command can therefore call these handlers without opening the whole program, which takes ten times as long.
  */
 

@@ -1,4 +1,8 @@
-/** Finds the datasets whose next offers need new proofs, because a ceremony has replaced the proving keys. */
+/**
+ * Prepares an owner's datasets after a ceremony, the procedure in which members jointly make new keys for zero-knowledge proofs.
+ * Further offers need proofs made with the new keys, so this file schedules a background job for each recorded dataset.
+ * It remembers which keys it has seen, and so does this once for each ceremony.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { keysId } from '../../../../sharing/ceremony.ts';
@@ -8,7 +12,10 @@ import { datasets } from './datasets.ts';
 
 const seenDocument = singleDocument('keys-seen', z.object({ version: z.literal(1), keys: z.string() }));
 
-/** After each ceremony, calls `schedule` once for every recorded dataset. Its job fetches the new keys, so offers work offline. */
+/**
+ * Calls `schedule` for every recorded dataset if the proving keys have changed.
+ * The scheduled job downloads the new keys, so that offers can be prepared offline.
+ */
 export async function scheduleNewKeys(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
   const { network, documents } = participant;
   if (network.markets.at(-1)?.ceremony === undefined) return;

@@ -1,4 +1,8 @@
-/** Finds the datasets of a home that overlap some readings (core/sharing/trade/overlap.ts). Deleted datasets count too. */
+/**
+ * Finds the owner's datasets that have readings in common with given data, for example to keep an exclusive sale exclusive. No readings are
+ * compared. The search uses each dataset's lineage, whose `Footprint` names the files, columns and time range that the data came from
+ * (core/sharing/trade/overlap.ts). Deleted datasets count too.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Footprint, type Overlap, overlapOf } from '../../../../sharing/trade/overlap.ts';

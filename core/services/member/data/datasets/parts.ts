@@ -1,6 +1,7 @@
 /**
- * Makes parts. A part is a new dataset with its own id and seed, which is cut from the stored table of another one.
- * It takes neither the name nor the keywords of its source, because a catalogue entry would publish them.
+ * Plans and creates parts, with which an owner sells only some of a dataset. A part is a new dataset with its own id and seed, cut from the
+ * stored table of its source. It has chosen columns and rows, and may be *thinned* to one row for each interval. A part takes neither the
+ * name nor the keywords of its source, because a catalogue entry would publish them.
  */
 
 import { existsSync } from 'node:fs';
@@ -28,7 +29,7 @@ export interface PlannedPart {
   readonly source: DatasetWork;
   readonly cut: CutChoice;
   readonly plan: CutPlan;
-  /** Whether the source can stand for the part: it holds exactly the same, and is not sealed. */
+  /** Whether the source can be used instead of the part, because it holds exactly the same data and is not sealed for a share. */
   readonly isWhole: boolean;
   readonly footprint: Footprint;
   readonly thinned: Lineage['thinned'];
@@ -37,7 +38,10 @@ export interface PlannedPart {
   readonly hash: Hex;
 }
 
-/** `withOriginal` has no effect if the source has no original file. @throws AppError `PART_INVALID`, `PART_EMPTY` */
+/**
+ * Works out what a part would contain, without creating it. `withOriginal` includes the source's original file, if it has one.
+ * @throws AppError `PART_INVALID`, `PART_EMPTY`
+ */
 export async function planPart(participant: LocalHome, source: DatasetWork, cut: CutChoice, withOriginal = false): Promise<PlannedPart> {
   const tables = await participant.tables;
   const table = await tables.document(source.datasetId);
@@ -102,7 +106,7 @@ export function makePart(
   });
 }
 
-/** Makes a new part for a sealed listing that does not exist yet. Works offline. */
+/** Makes a new part for a sealed (end-to-end encrypted) share whose listing does not exist yet. Works offline. */
 export async function makeSealedPart(participant: Participant, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
   const outliers = await countOutliers(participant, planned);
   const sealed = { listingSalt: toHex(participant.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
@@ -126,7 +130,10 @@ async function addPart(
   await addDataset(participant, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
 }
 
-/** A plan only estimates its outliers, because counting them reads the table. */
+/**
+ * Counts the part's outliers, the values that the import treated as missing.
+ * The plan has only an estimate, because counting them reads the table.
+ */
 async function countOutliers(participant: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
   const { datasetId } = source;
   const lineage = await lineageOf(participant, datasetId);

@@ -1,4 +1,7 @@
-/** Tells the owner about readings that an earlier import removed, and gives the original file back for a new import. */
+/**
+ * Finds readings that are in a dataset's original file, but that an earlier import removed from its table.
+ * The owner is shown these gaps, and can either confirm them, or save the original file in order to import it again.
+ */
 
 import { replacing } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -14,7 +17,10 @@ import { requireDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
 import { lineageOf } from './lineage.ts';
 
-/** Returns one sentence for each column. Only the dataset from which a part was cut is checked. @throws AppError `DATASET_UNKNOWN` */
+/**
+ * Returns one sentence for each column that has lost readings. Parts (datasets cut from another one) are not checked.
+ * @throws AppError `DATASET_UNKNOWN`
+ */
 export async function removedReadings(participant: LocalHome, datasetId: Hex): Promise<Sentence[]> {
   if ((await requireDataset(participant, datasetId)).version !== 2) return [];
   const lineage = await lineageOf(participant, datasetId);
@@ -28,18 +34,21 @@ export async function removedReadings(participant: LocalHome, datasetId: Hex): P
   return found.map(removedWords);
 }
 
-/** Reverses `readingKey`. */
+/** Recovers the import options that `readingKey` has encoded in a dataset's lineage. */
 function answersIn({ reading }: Lineage): ImportOptions {
   const entries = tryParseJson(reading ?? undefined);
   return (Array.isArray(entries) && importOptionsSchema.safeParse(Object.fromEntries(entries)).data) || {};
 }
 
-/** @throws AppError `DATASET_UNKNOWN` */
+/** Stores that the owner accepts the removed readings as gaps. @throws AppError `DATASET_UNKNOWN` */
 export async function confirmGaps(participant: LocalHome, datasetId: Hex): Promise<void> {
   if ((await removedReadings(participant, datasetId)).length > 0) await (await participant.tables).confirmGaps(datasetId);
 }
 
-/** @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
+/**
+ * Writes the file from which a dataset was imported to `request.path`.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`
+ */
 export async function saveOriginalFile(participant: LocalHome, request: RequestOf<'dataset.save'>, options: TransferOptions) {
   const { path, keepsExisting } = request;
   const { datasetId } = await requireDataset(participant, request.datasetId as Hex);

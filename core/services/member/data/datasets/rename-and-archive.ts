@@ -1,4 +1,7 @@
-/** Renames and archives datasets. Both concern only this home: the catalogue entry and the buyers' copies stay as they are. */
+/**
+ * Renames an owner's datasets, and archives them, which hides them from the default list.
+ * Both changes concern only this home: the catalogue entry and the buyers' copies stay as they are.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -20,7 +23,10 @@ export async function renameDataset(member: Member, datasetId: Hex, typed: strin
   await editDatasets(member, [datasetId], (work) => ({ ...work, name }));
 }
 
-/** Also archives the dataset's parts, because lists show them under it. @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
+/**
+ * Archives or unarchives a dataset. The parts that were cut from it follow, because lists show them under it.
+ * @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN`
+ */
 export async function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
   const ids = [datasetId, ...(await partsOf(member.participant, datasetId))];
   await editDatasets(member, ids, ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
@@ -29,7 +35,8 @@ export async function archiveDataset(member: Member, datasetId: Hex, isArchived:
 async function editDatasets({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork) {
   const requireEditable = async (datasetId: Hex) => {
     const work = await requireDataset(participant, datasetId);
-    // A running step would save its own copy of the record over the change. A ready dataset has no such step left.
+    // Refuse while the dataset is being published, because that job would overwrite the change with its own copy of the record.
+    // A ready dataset has no such step left.
     if (work.state === 'ready' || agenda.view({ kind: 'dataset', id: datasetId })?.state !== 'running') return work;
     throw new AppError('DATASET_BUSY', {
       what: say`The dataset "${work.name}" is being recorded right now.`,

@@ -1,4 +1,8 @@
-/** The marker of a restore that has left older datasets for later (docs/spec/restore.md). The chain lists them, up to `lastBlock`. */
+/**
+ * Tracks a restore from the recovery phrase that has not fetched all datasets yet.
+ * Such a restore leaves the older datasets, its *backlog*, to the background work (docs/spec/restore.md).
+ * While the marker document exists, datasets that the chain recorded up to `lastBlock` may be missing from the home.
+ */
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { type Documents, hasDocument, singleDocument } from '../../../../sharing/documents.ts';
@@ -21,7 +25,10 @@ export function saveBacklog(documents: Documents, lastBlock: number, percent: nu
   return documents.save(backlogDocument, { version: 1, lastBlock, percent });
 }
 
-/** Guards a step that compares readings with all of the member's datasets. @throws AppError `RESTORE_UNFINISHED` */
+/**
+ * Throws while a backlog exists. Call this before a step that compares readings with all of the member's datasets.
+ * @throws AppError `RESTORE_UNFINISHED`
+ */
 export async function requireNoBacklog(documents: Documents): Promise<void> {
   if (!(await hasBacklog(documents))) return;
   throw new AppError('RESTORE_UNFINISHED', {

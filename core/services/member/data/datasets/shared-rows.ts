@@ -1,4 +1,8 @@
-/** Lists the datasets that were imported from files, and stores which files have rows in common. Exclusive sales treat those as one. */
+/**
+ * Records which imported files have rows in common, as when a growing log file is imported twice.
+ * An exclusive sale treats the datasets of such files as one, so that the same rows are not sold to another buyer.
+ * This file also lists the datasets together with the files from which they were imported.
+ */
 
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -10,7 +14,7 @@ import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview } from './datasets.ts';
 import { lineages } from './lineage.ts';
 
-/** Files are identified by their SHA-256. */
+/** Links a file to the earlier files whose rows it repeats. Files are identified by their SHA-256. */
 const linksSchema = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
 const linksDocument = documentFamily('shared-rows-', linksSchema);
 

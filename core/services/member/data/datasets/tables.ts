@@ -1,4 +1,8 @@
-/** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
+/**
+ * Takes an owner's dataset from a file to being ready for sale: imports it as a table, encrypts and uploads it, records it on the chain,
+ * and proves its readings. Each column is proved in segments, with one zero-knowledge proof each, and the market contract accepts these
+ * once for all buyers. Publishing and proving are safe to repeat after an interruption.
+ */
 
 import { basename } from 'node:path';
 import { z } from 'zod';
@@ -60,7 +64,7 @@ export async function importWithReport(
   return { work, report };
 }
 
-/** Draws the id and the seed of a new dataset. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
+/** Returns the document of a new dataset, with its id and a random seed. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
 export function newDataset(
   { keysOf, random, clock }: LocalHome,
   pseudonymIndex: number,
@@ -159,7 +163,8 @@ export async function proveReadings(
   const tools = tradeTools(participant, watch, market);
   const key = provingKeyOf(tools, 'readings');
   const dataset = await requireReadyDataset(participant, datasetId);
-  // Proofs show the number of rows roughly, so a sealed dataset gets only those that its listing promises.
+  // Proofs reveal the approximate number of rows.
+  // So a sealed (end-to-end encrypted) dataset is never proved as a whole, but only in the columns that its listing promises.
   if (positions === undefined) requireUnsealed(dataset);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
@@ -217,7 +222,8 @@ async function acceptedSegments(
   column: ColumnCommitment,
   proofs: () => Promise<ReadingsProofs>,
 ): Promise<number> {
-  // The last proof resets the state to 0. In the other order, a column that is finished between the two reads would look new.
+  // Read the state before `isProved`, because the last proof resets the state to 0.
+  // In the other order, a column that is finished between the two reads would look new.
   const state = await trade.readingsOf(keysOf(dataset.pseudonymIndex).account.address, column.content);
   if (await trade.isProved(column.content)) return column.segments.length;
   return state === 0n ? 0 : (await proofs()).states.indexOf(state);
@@ -226,7 +232,10 @@ async function acceptedSegments(
 /** Concurrent callers share one transaction for each step. A home's `documents` identify the home. */
 const sendOnce = createSharedTasks<void>();
 
-/** Submits the proofs of a range, unless the market has them. The outbox cannot tell, because it remembers only recent steps. */
+/**
+ * Submits the proofs of a range, unless the market already has them.
+ * The market is asked because the outbox of sent transactions remembers only recent steps.
+ */
 function sendReadings(
   tools: TradeTools,
   dataset: ReadyDataset,

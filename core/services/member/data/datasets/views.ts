@@ -1,4 +1,8 @@
-/** Builds the view of a dataset, for windows and commands. */
+/**
+ * Builds what the app and the command line show about one of the owner's datasets: its file and columns, how far its publishing has come,
+ * and any error that blocks it.
+ * The view combines the dataset's document (`DatasetWork`), its stored table, and its job in the agenda, the queue of background jobs.
+ */
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../../base/bytes.ts';
 import { zoneOf } from '../../../../dataset/table/exported.ts';

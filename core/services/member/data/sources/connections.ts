@@ -1,6 +1,8 @@
 /**
- * Holds the connections with which a user tests and browses a machine. They are in memory only.
- * Invariant: a login goes only to the address for which it was given.
+ * Manages the temporary connections with which a user tests and browses an MQTT broker or an OPC UA server, while setting up a source (a
+ * permanent connection that records readings).
+ * Each connection runs in a child process, is kept only in memory, and ends when it has been idle for a while.
+ * Invariant: a login is sent only to the address for which it was given.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -21,7 +23,7 @@ import { ownCertificate, ownCertificateView, saveCertificate } from './own-certi
 import { requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
 
 const IDLE_MS = 10 * 60_000;
-/** Each connection is a process. A further one ends the connection that has been unused for longest. */
+/** Each connection is a process, so their number is limited. Opening one more ends the least recently used. */
 const CONNECTIONS_MAX = 4;
 
 export interface Machine {
@@ -77,7 +79,10 @@ export class Connections {
     throw addressInvalid(say`The tested connection has another address.`, say`Test this address first.`);
   }
 
-  /** Returns one pin for each id, or none if the kind has no pins. */
+  /**
+   * Returns a pin for each variable's id: a description by which the variable is found again if its id changes.
+   * Returns none if this kind of source has no pins.
+   */
   async pin(connectionId: string, ids: readonly string[]): Promise<Pin[]> {
     return ids.length === 0 ? [] : this.#requireWorking(connectionId).child.ask('pin', ids);
   }
@@ -86,7 +91,10 @@ export class Connections {
     return (await loadKind(kind)).makeOwnCertificate && this.ownCertificate(child);
   }
 
-  /** Returns the connections with the source's client id. A broker allows only one client for each id. */
+  /**
+   * Returns the ids of the connections that use the source's MQTT client id.
+   * They conflict with the source, because a broker allows only one client for each id.
+   */
   rivalsOf(source: StoredSource): string[] {
     return [...this.#open].filter(([, open]) => open.failure === undefined && isSameClient(source, open)).map(([id]) => id);
   }
@@ -188,7 +196,7 @@ export class Connections {
   }
 }
 
-/** @throws AppError `SOURCE_CHOICE_INVALID` */
+/** Returns a stored source's connection settings. @throws AppError `SOURCE_CHOICE_INVALID` */
 export function machineOf({ name, kind, address, machine }: StoredSource): Machine {
   if (machine !== undefined) return { kind, address, ...machine };
   const what = say`The source "${name}" does not connect to a broker or an OPC UA server.`;

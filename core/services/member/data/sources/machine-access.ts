@@ -1,4 +1,8 @@
-/** Turns the user's choice of a login into what a source stores: the files' content replaces their paths. */
+/**
+ * Builds the credentials with which a source (a connection that records a machine's readings) logs in to an MQTT broker or an OPC UA
+ * server. What the user enters is validated, and merged with the stored login.
+ * The user names certificates and keys by their paths, but the source stores the files' content.
+ */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
@@ -12,8 +16,8 @@ import type { StoredAccess } from './stored-sources.ts';
 const FILE_BYTES_MAX = 500_000;
 
 /**
- * Merges `given` into a stored login. A new user does not inherit the password, and a new authority replaces a confirmed certificate.
- * @throws AppError `MACHINE_ACCESS_INVALID`
+ * Merges `given` into a stored login. A new user name does not inherit the password, and a new certificate authority replaces the confirmed
+ * fingerprint of the server's certificate. @throws AppError `MACHINE_ACCESS_INVALID`
  */
 export async function accessWith(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
   const { singleLogin } = await loadKind(kind);

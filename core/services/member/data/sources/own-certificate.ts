@@ -1,4 +1,7 @@
-/** The certificate that identifies this home's sources to OPC UA servers. It is made at first use, and its key is stored encrypted. */
+/**
+ * Manages the client certificate with which this home identifies itself to OPC UA servers when it reads a machine's data.
+ * All connections of the home share one certificate. It is created on first use, and its key is stored encrypted.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { ExplorerChild } from '../../../../adapters/sources/explorer-child.ts';
@@ -11,7 +14,10 @@ import { keyPair } from './stored-sources.ts';
 
 const certificateDocument = singleDocument('source-certificate', keyPair);
 
-/** Returns a function that gives the home's one certificate. With `child`, no further process starts for making it. */
+/**
+ * Returns a function that loads the home's certificate, or creates it in a child process.
+ * A caller that already has such a process passes it as `child`, which avoids starting another.
+ */
 export function ownCertificate(documents: Documents): (child?: ExplorerChild) => Promise<KeyPair> {
   const mutex = createQueue();
   return (child) =>

@@ -1,4 +1,8 @@
-/** Decides which problems in a journal are open questions for the owner, and which step solves each (docs/spec/sources.md). */
+/**
+ * Decides which problems of a source need the owner's attention. A source records a machine's readings in its journal, as one series for
+ * each sensor, and notes problems there, such as a changed unit. A problem is an open *question* until the owner answers or repairs it, or
+ * it stops occurring. This file also chooses the advice for each problem (docs/spec/sources.md).
+ */
 
 import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
 import type { Problem } from '../../../../adapters/journal/problems.ts';
@@ -10,30 +14,32 @@ import { holdsFileBack } from '../../../../dataset/readings/readings.ts';
 import type { ProblemView } from '../../../../operations/sources.ts';
 import { type StoredSource, soldOf } from './stored-sources.ts';
 
-/** A question ends if its problem has not come again for a day, or while its series had readings for ten minutes. */
+/**
+ * A question closes once its problem has not recurred for a day, or once its series has had ten minutes of readings without the problem.
+ */
 const QUESTION_MS = 24 * 3_600_000;
 const HEALED_MS = 10 * 60_000;
 /** Unreadable messages become a question after this long without any reading. */
 const UNREAD_MS = 45_000;
 const FEEDS_NAMED = 10;
 
-/** Returns the open questions first. Their order is stable, so a list does not jump while readings arrive. */
+/** Describes a source's problems, open questions first. Their order is stable, so a list does not jump while readings arrive. */
 export function problemsOf(source: StoredSource, contents: JournalContents, nowMs: number): ProblemView[] {
   const newestMs = new Map(contents.series.map(({ name, lastMs }) => [name, lastMs]));
   const sold = new Set(soldOf(source).map(({ series }) => series));
   const views = contents.problems
     .filter(({ count }) => count > 0)
-    // A file that waited and was read later has lost nothing.
+    // Hide the problem of a file that was held back and has since been read, because nothing was lost.
     .filter(({ code, isResolved, isStored }) => !holdsFileBack(code) || isStored || !isResolved)
     .map((problem) => {
       const { isResolved, affects: _, ...shown } = problem;
       const { why } = reasons[problem.code];
 
       const name = problem.series ?? '';
-      // A new unit casts doubt on the earlier readings, which later ones do not remove.
+      // Later readings do not heal a change of unit, because the earlier readings remain in doubt.
       const isHealed =
         problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
-      // Files may come days apart, so the doubts about them last until the answer.
+      // A folder's files may arrive days apart, so a question about their stored readings stays open until the owner answers it.
       const isLasting = source.kind === 'folder' && problem.isStored;
       const isOver = isResolved || (!isLasting && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
       const isOpen = isQuestion(problem, contents) && !isOver && !isAnswered(source, problem);
@@ -56,7 +62,10 @@ function affectedFeeds({ uses }: StoredSource, { code, series: subject, affects 
   return uses.filter(({ sold }) => sold?.some(({ series }) => isAffected(series))).map(({ feed, name = feed }) => name);
 }
 
-/** A broker often carries pictures and other foreign messages. They are a question only while nothing else arrives. */
+/**
+ * Whether a problem is worth asking the owner about.
+ * A broker often carries pictures and other unrelated messages, so unreadable messages count only while no readings arrive.
+ */
 function isQuestion({ code, isStored, lastMs }: Problem, { lastArrivalMs }: JournalContents): boolean {
   if (isStored || !reasons[code].isQuiet) return true;
   return (code === 'bad-message' || code === 'unreadable') && lastMs - (lastArrivalMs ?? 0) >= UNREAD_MS;

@@ -1,4 +1,9 @@
-/** Checks what an owner or a feed decides about single series, and returns the source to store (docs/spec/sources.md). */
+/**
+ * Validates and applies decisions about single series of a source.
+ * A source records a machine's readings in its journal, as one series for each sensor. A feed can reserve the series that it sells.
+ * The owner can answer a question about a doubtful series, reset a series, or continue it with the readings of another.
+ * The `with...` functions return the changed source, which the caller stores (docs/spec/sources.md).
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
@@ -17,7 +22,10 @@ import { type StoredSource, soldOf } from './stored-sources.ts';
 
 export type SoldColumn = Omit<SoldSeries, 'statedUnit' | 'isLegacy' | 'origin'>;
 
-/** Notes which series a feed sells. A column keeps the journal's first unit for it. Returns `source` itself if nothing changes. */
+/**
+ * Records which series a feed sells. Each column keeps the unit that the journal first had for its series.
+ * Returns `source` itself if nothing changes.
+ */
 export function withUse(
   source: StoredSource,
   contents: JournalContents,
@@ -40,7 +48,11 @@ export function withUse(
   return isDeepStrictEqual(use, before) ? source : { ...source, uses: [...source.uses.filter((each) => each !== before), use] };
 }
 
-/** Applies an answer to each question that it fits. A named series can be split after `keep`. @throws AppError `SOURCE_CHOICE_INVALID` */
+/**
+ * Returns the owner's answer once for each question to which it applies.
+ * If the request names a series, that series can still be split after an earlier `keep`.
+ * @throws AppError `SOURCE_CHOICE_INVALID`
+ */
 export function answersTo(problems: readonly ProblemView[], { series, code, answer }: RequestOf<'source.answer'>): Answer[] {
   const fitting = problems
     .filter((problem) => (series === undefined ? problem.isOpen : problem.series === series))
@@ -54,14 +66,18 @@ export function answersTo(problems: readonly ProblemView[], { series, code, answ
       say`Look at the source's problems. Each one says what you can do.`,
     );
   return [...Map.groupBy(open.length > 0 ? open : fitting, (problem) => problem.code)].flatMap(([code, group]) =>
-    // A full list stands for more series than it shows. A split of all would rename the right ones too.
+    // A list of problems that has reached its limit may omit series, so `keep` then applies to all series (null).
+    // A split never does, because it would rename correct series too.
     answer === 'keep' && group.length >= PROBLEMS_PER_REASON_MAX
       ? [{ code, series: null, answer }]
       : group.map(({ series }) => ({ code, series, answer })),
   );
 }
 
-/** Replaces earlier answers to the same questions. A split stores the series that it affects, so it leaves other files alone. */
+/**
+ * Adds answers, and replaces earlier answers to the same questions.
+ * A split is stored with the series that it affects, so that it does not apply to other files.
+ */
 export function withAnswers(source: StoredSource, answers: readonly Answer[], contents: Pick<JournalContents, 'problems'>): StoredSource {
   const earlier = source.answers ?? [];
   const others = earlier.filter((old) => !answers.some(({ code, series }) => code === old.code && series === old.series));
@@ -105,7 +121,8 @@ export async function withContinuation(
 
   const changed = { ...source, continued: [...others, { series, from }] };
   const { machine } = source;
-  // A broker's picks are names of series. The journal cannot know one that is not picked yet.
+  // A source for a broker records only the series named in `picks`, so add `from` to them.
+  // The journal cannot know that series until it is picked.
   if (machine !== undefined && machine.picks.length > 0 && (await loadKind(source.kind)).discoversByListening)
     return { ...changed, machine: { ...machine, picks: [...new Set([...machine.picks, from])] } };
   if (sender === undefined) throw unknownSeries(from, contents);

@@ -1,4 +1,8 @@
-/** Checks the user's choice of a new or changed source, and makes keys and tokens. */
+/**
+ * Validates the settings of a new or changed source, and builds the record to store.
+ * A source collects readings from a folder, from an MQTT broker or OPC UA server (`machine` in the code), or as a *listener* to which other
+ * programs send them. A new source also gets a key that encrypts its readings, and a listener gets an access token.
+ */
 
 import { hash, randomBytes } from 'node:crypto';
 import { kindAt, loadKind } from '../../../../adapters/sources/kinds.ts';
@@ -14,7 +18,10 @@ import { type Connections, isSameClient, type Machine, machineOf, newAddress } f
 import { accessAt } from './machine-access.ts';
 import { type StoredMachine, type StoredSource, storedSources } from './stored-sources.ts';
 
-/** A token is written in hex, so that no configuration file or command line gives it another meaning. */
+/**
+ * Creates an access token and its hash, if this kind of source uses one.
+ * The token is hexadecimal, so it needs no escaping in a configuration file or on a command line.
+ */
 export async function newToken(kind: StoredSource['kind']): Promise<{ token: string | null; tokenHash: string | null }> {
   const token = (await loadKind(kind)).hasToken ? randomBytes(24).toString('hex') : null;
   return { token, tokenHash: token && hash('sha256', token) };
@@ -56,7 +63,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   return { source, token };
 }
 
-/** Several sources may take different values from one machine, but not under one client id. */
+/** Throws if the source duplicates another. Several sources may read from one broker or server, but not with the same client id. */
 function requireNoDuplicate(source: StoredSource, all: readonly StoredSource[]): void {
   for (const other of all.filter(({ id }) => id !== source.id)) {
     if (source.machine === undefined && other.address === source.address && other.preset === source.preset)
@@ -68,7 +75,10 @@ function requireNoDuplicate(source: StoredSource, all: readonly StoredSource[]):
 
 export type SourceChange = Omit<RequestOf<'source.change'>, 'name'>;
 
-/** A listener must be stopped first, because the check needs its port. @throws AppError `SOURCE_*`, `MACHINE_*` */
+/**
+ * Returns the source with `change` applied. A listener must be stopped first, because checking its address needs its port.
+ * @throws AppError `SOURCE_*`, `MACHINE_*`
+ */
 export async function changedSource(
   documents: Documents,
   before: StoredSource,
@@ -119,7 +129,8 @@ async function machineWith(
   if ((change.historyFromMs ?? 0) > Date.now())
     throw choiceInvalid(say`The start of the history lies in the future.`, say`Choose an earlier time.`);
 
-  // An earlier pick keeps its pin, because its id may name another variable by now.
+  // Pin only the newly picked variables.
+  // A pin finds a variable again if its id changes, and the id of an earlier pick may name another variable by now.
   const earlier = new Set(before.picks);
   const added = picks.filter((pick) => !earlier.has(pick));
   const pins = connectionId === undefined ? [] : await connections.pin(connectionId, added);

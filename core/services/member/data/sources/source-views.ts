@@ -1,4 +1,8 @@
-/** Builds the views of a source from its journal and its process. */
+/**
+ * Builds what the app, the command line and the health monitor learn about a source, which is a connection that records readings from a
+ * machine or folder. The statistics, gaps and problems come from the source's journal, where the readings are stored.
+ * The connection's state comes from the child process that runs the source.
+ */
 
 import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
 import { reasons, setAsideList } from '../../../../adapters/journal/set-aside.ts';

@@ -1,4 +1,8 @@
-/** Runs a process for each source, handles the operations on sources, and gives feeds their journals (docs/spec/sources.md). */
+/**
+ * Runs an owner's sources, and handles the operations on them. A source collects readings from a machine or folder, and stores them in its
+ * *journal*, from which feeds later sell them. Each source runs in a child process, which gets its configuration as a `SourceOrder`.
+ * Problems that the owner must decide on, such as a changed unit, are reported as *questions* (docs/spec/sources.md).
+ */
 
 import { rm } from 'node:fs/promises';
 import { Journal, type JournalContents } from '../../../../adapters/journal/journal-reader.ts';
@@ -30,18 +34,18 @@ import { healthFactsOf, sourceView } from './source-views.ts';
 import { placeOf, requireSource, type StoredSource, saveSources, soldOf, storedSources } from './stored-sources.ts';
 
 const WATCH_MS = 5000;
-/** All feeds of a source share its report for this long. */
+/** How long a source's health report is cached, so that all its feeds can share one report. */
 const REPORT_MS = 1000;
-/** Each kind of question is reported once in this time. */
+/** The minimum time between two notices about the same kind of question. */
 const NOTICE_MS = 6 * 3_600_000;
 
 interface Running {
   readonly child: SourceChild;
-  /** The last order that the process got, as JSON. */
+  /** The last configuration that was sent to the process, as JSON. */
   order: string;
   readonly startedMs: number;
   hasNewProblems: boolean;
-  /** The pins that the process has found, until they are saved. */
+  /** The pins (stable paths of the chosen variables) that the process has found, until they are saved. */
   pinned?: unknown;
   readonly notifiedMs: Map<string, number>;
 }
@@ -127,7 +131,10 @@ export class Sources implements Feature<OperationNames> {
     return this.#renewReport(source, this.#journal(source).contents(), nowMs);
   }
 
-  /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
+  /**
+   * Calls `listener` after readings have reached the disk, at most once a second for each source.
+   * Returns a function that removes the listener.
+   */
   onArrival(listener: (name: string) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -250,7 +257,7 @@ export class Sources implements Feature<OperationNames> {
       // The process caches which sensor each name belongs to, so a repair restarts it. The answer `keep` repairs nothing.
       if (source.machine !== undefined && repaired.length > 0) await this.#stop(source);
       await this.#run(source);
-      // The process raises the old questions until it has the new order, so they end only now.
+      // Close the old questions only now, because the process keeps raising them until it has the new configuration.
       const after = withRepairs(source, repaired, this.#nowMs);
       await this.#save(after);
       this.#member.changed('sources');
@@ -279,7 +286,8 @@ export class Sources implements Feature<OperationNames> {
 
     await this.#stop(source);
     this.#journals.delete(source.id);
-    // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
+    // Delete the journal before the source's record.
+    // After a crash between the two steps, the source is still listed and can be removed again.
     const { folder } = placeOf(this.#member.participant.home, source);
     forgetSummaries(folder);
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
@@ -291,7 +299,7 @@ export class Sources implements Feature<OperationNames> {
     return {};
   }
 
-  /** Starts the source's process, or sends it the changed order. Does nothing before {@link begin}. */
+  /** Starts the source's process, or sends it the changed configuration. Does nothing before {@link begin}. */
   async #run(source: StoredSource): Promise<void> {
     if (!this.#hasBegun) return;
     if (this.#connections.rivalsOf(source).length > 0) return this.#stop(source);
@@ -355,7 +363,7 @@ export class Sources implements Feature<OperationNames> {
     this.#member.changed('sources');
   }
 
-  /** Passes on new presets, and reports new questions. */
+  /** The periodic task: sends new import presets to the processes, reports new questions, and saves new pins. */
   async #watch(): Promise<NextRun> {
     for (const source of await storedSources(this.#documents)) {
       await this.#run(source);

@@ -1,4 +1,8 @@
-/** Stores a home's sources in one encrypted document, with the keys of their journals and their logins at machines. */
+/**
+ * Stores the settings of a home's sources.
+ * A source is a connection to a machine or folder, which records readings in an encrypted folder called its journal.
+ * All sources are in one encrypted document, together with their journals' keys, their logins, and which feeds use them.
+ */
 
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -13,7 +17,10 @@ import { type Documents, singleDocument } from '../../../../sharing/documents.ts
 
 export const keyPair = z.strictObject({ certificate: z.string(), key: z.string() });
 
-/** `machineAccess` in operations/machines.ts describes the fields. Here the files' content replaces their paths. */
+/**
+ * The login at a broker or server.
+ * `machineAccess` in operations/machines.ts describes the fields, but here certificates and keys are stored as content instead of paths.
+ */
 const storedAccess = z.strictObject({
   user: z.string().optional(),
   password: z.string().optional(),
@@ -37,7 +44,10 @@ const storedMachine = z.strictObject({
 });
 export type StoredMachine = z.infer<typeof storedMachine>;
 
-/** adapters/journal/series-register.ts describes sold series, resets, continuations and answers. */
+/**
+ * A series (one sensor's readings) that a feed sells. adapters/journal/series-register.ts explains this, and the fields `resets`,
+ * `continued` and `answers` below.
+ */
 const soldSeries = z.strictObject({
   series: z.string(),
   title: z.string(),
@@ -57,7 +67,7 @@ const storedSource = z.strictObject({
   address: z.string(),
   tls: keyPair.optional(),
   machine: storedMachine.optional(),
-  /** A listener's rules. */
+  /** The rules for reading incoming data, if this source listens on a port. Brokers and servers have theirs in `machine`. */
   rules: z.array(rule).optional(),
   /** Missing if Vouchsafe 0.2.0 or earlier made the source. */
   revision: z.literal(1).optional(),
@@ -80,7 +90,7 @@ const storedSource = z.strictObject({
       }),
     )
     .optional(),
-  /** When the owner last repaired a series, or with null the whole source. That ends the earlier questions. */
+  /** When the owner last repaired each series. A null series means the whole source. Problems from before that time count as solved. */
   repairs: z.array(z.strictObject({ series: z.string().nullable(), atMs: z.number() })).optional(),
 });
 export type StoredSource = z.infer<typeof storedSource>;
@@ -105,6 +115,7 @@ export async function requireSource(documents: Documents, name: string): Promise
 
 export const soldOf = ({ uses }: StoredSource) => uses.flatMap(({ sold = [] }) => sold);
 
+/** Returns the folder and the encryption key of a source's journal. */
 export function placeOf(home: string, { id, key }: StoredSource): JournalPlace {
   return { folder: join(home, 'journals', id), key: key as Hex };
 }

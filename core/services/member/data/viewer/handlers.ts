@@ -1,4 +1,8 @@
-/** Handles the viewer's operations, for all kinds of subject (docs/spec/viewer.md). */
+/**
+ * Handles the operations of the viewer, which shows readings as charts and rows. A request names its *subject*: a dataset, a purchase, a
+ * source, a feed, a subscription, or a machine of a fleet. This file finds the subject's data and passes the request on. It also
+ * precomputes the summaries from which zoomed-out charts are drawn (docs/spec/viewer.md).
+ */
 import type { KeyedFolder } from '../../../../adapters/datasets/keyed-folder.ts';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { journalSubject } from '../../../../adapters/viewer/journals.ts';
@@ -70,7 +74,7 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
     return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
   }
 
-  /** Returns the subscriptions behind a subscription or a machine, and none for any other subject. */
+  /** Returns the subject's subscriptions with their snapshots. Only a subscription or a fleet's machine has any. */
   async function viewedOf(subject: ViewerSubject): Promise<Viewed[]> {
     const withSnapshot = async (subscription: Subscription) => ({ subscription, snapshot: await lastSnapshot(subscription) });
     if (subject.kind === 'subscription') return [await withSnapshot((await features.subscriptions()).find(subject.id))];
@@ -132,7 +136,10 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
   };
 }
 
-/** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED` */
+/**
+ * Returns the folder with the table of a dataset or a purchase.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED`
+ */
 async function folderOf(participant: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
   if (kind === 'dataset') return participant.folders.ownFiles((await requireDataset(participant, id as Hex)).datasetId);
   if (hasReceived(participant, id)) return participant.folders.receivedFiles(id);

@@ -1,4 +1,8 @@
-/** Describes the series and the periods of a listing for the viewer. Feeds and subscriptions share this code. */
+/**
+ * Helpers for showing a feed in a chart, used for both the owner's feed and the buyer's subscription.
+ * They turn the listing's columns into chart series, and its periods into time ranges.
+ * A period is a numbered time span in which the feed is sold, and the feed's *cadence* gives its length and time zone.
+ */
 import type { Range, Series } from '../../../../adapters/viewer/subject.ts';
 import type { ViewerPeriods } from '../../../../operations/viewer.ts';
 import { type FeedPromise, type PeriodPromise, promiseOf } from '../../../../sharing/listings/coverage.ts';
@@ -6,7 +10,7 @@ import { type Cadence, periodAt, periodRange } from '../../../../sharing/listing
 
 /** A chart cannot show more single periods than this. */
 const SINGLE_MAX = 400;
-/** Five years of the shortest periods. */
+/** The most periods that are listed at once. This is five years of the shortest periods. */
 const PERIODS_MAX = 175_000;
 
 export function listedSeries(promise: PeriodPromise): Series[] {
@@ -34,7 +38,7 @@ export function timeOfPeriod(cadence: Cadence, period: number): Range {
   return { from: fromMs, to: toMs };
 }
 
-/** Returns the periods from `first` to `last` that reach into the range. */
+/** Returns the numbers of the periods from `first` to `last` that overlap the time range. */
 export function periodsWithin(cadence: Cadence, first: number, last: number, { from, to }: Range): number[] {
   const newest = Math.min(last, periodAt(cadence, Math.ceil(to) - 1));
   const oldest = Math.max(first, periodAt(cadence, from), newest - PERIODS_MAX);

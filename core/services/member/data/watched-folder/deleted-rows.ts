@@ -1,4 +1,7 @@
-/** Keeps a watched folder from importing the rows of a deleted dataset again, when its file grows or is copied or renamed. */
+/**
+ * Keeps deleted data from being published again by accident. The files in a watched folder are imported and published automatically. If the
+ * owner deletes such a dataset, and its file later grows or is copied or renamed, the same rows would otherwise be imported once more.
+ */
 
 import { basename } from 'node:path';
 import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
@@ -10,8 +13,9 @@ import { lineages } from '../datasets/lineage.ts';
 import type { FileDataset } from '../datasets/shared-rows.ts';
 
 /**
- * Refuses a file that begins with the file of a deleted dataset. It also refuses any file of the same name, because the deleted rows
- * cannot be compared, until the owner imports one by hand. `names` are the names of the folder's files.
+ * Refuses a file that starts with the content of a deleted dataset's file.
+ * The deleted rows themselves cannot be compared, so any file with the same name is refused too, until the owner imports such a file by
+ * hand. `names` are the names of the folder's files.
  * @throws AppError `IMPORT_WAS_DELETED`
  */
 export async function requireNoDeletedRows(

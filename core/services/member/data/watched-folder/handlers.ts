@@ -1,4 +1,8 @@
-/** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
+/**
+ * Handles the operations on the watched folder, a folder whose new files are imported and published automatically.
+ * `WatchedFolder` does the scanning and importing.
+ * This file polls it in the background, queues a publishing job for each new dataset, and shows each import as a task in the app.
+ */
 import { hash } from 'node:crypto';
 import { isCancelled } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -30,7 +34,7 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
     publish: async (id) => {
       if (!tradesByVersion2(participant)) return;
       await agenda.add({ kind: 'dataset', id });
-      // That job then stops, and waits for the owner.
+      // If publishing would expose the data in a way that needs the owner's consent, the job stops and waits. Notify the owner of that.
       const body = await exposureWarning(member, false, [await lineageOf(participant, id)]);
       if (body !== null)
         host.notify('notice', {

@@ -28,7 +28,10 @@ const knownSchema = z.strictObject({
   datasetId: hexOfLength(32).nullable(),
   /** The name of an earlier dataset that has some of the same rows. */
   repeats: z.string().exactOptional(),
-  /** The content that needs no import. If this field is missing, the next scan takes it from the dataset or from the file. */
+  /**
+   * The hash of the content that is already handled and needs no import.
+   * If it is missing, the next scan takes it from the dataset or from the file.
+   */
   sha256: hexOfLength(32).exactOptional(),
   /** The file's size and times when it last had that content. */
   stamp: z.string().exactOptional(),
@@ -90,7 +93,7 @@ interface Pending extends WatchedFile {
   readonly stamp: string;
   /** The time of the file's last known change. */
   readonly quietSinceMs: number;
-  /** The presets with which a waiting file was tried, as JSON. */
+  /** The import presets that existed at the last attempt, as JSON. A waiting file is retried when they change. */
   readonly triedWith?: string;
 }
 
@@ -113,7 +116,10 @@ export class WatchedFolder {
     this.#stored = stored;
   }
 
-  /** An unreadable record is reported, and no folder is watched. It must not keep the member from trading. */
+  /**
+   * Loads the watcher's stored state.
+   * If that is unreadable, the damage is reported and no folder is watched, so that the member can still trade.
+   */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
     return new WatchedFolder(ports, (await ports.participant.record(watchDocument)) ?? unwatched);
   }

@@ -1,7 +1,8 @@
 /**
- * Turns the files of a watched folder into datasets. A record is permanent, so a file is recorded only if nothing needs a decision.
- * A file waits for the owner if no preset fits, or if the preset leaves a doubt.
- * It also waits if it repeats rows of an earlier dataset, or writes dates or numbers in another way.
+ * Imports a file from the watched folder as a dataset, and publishes it without asking the owner. The import uses a *preset*, the settings
+ * that the owner has saved for files with the same columns. Recording a dataset on the chain is permanent, so a doubtful file waits for the
+ * owner instead. That happens if no preset fits, the preset leaves a question open, the file repeats rows of an earlier dataset, or it
+ * writes dates or numbers differently.
  */
 
 import { basename, parse } from 'node:path';
@@ -30,7 +31,7 @@ import { requireNoDeletedRows } from './deleted-rows.ts';
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly ErrorCode[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
 
-/** A file's notation is compared with this many of the newest datasets. */
+/** How many of the newest datasets are consulted for the expected format of dates and numbers. */
 const COMPARED_MAX = 50;
 
 type Publish = (datasetId: Hex) => Promise<void>;
@@ -92,7 +93,10 @@ export async function importWatched(
   return datasetId;
 }
 
-/** Returns how the newest files with this header wrote dates and numbers. An import by hand counts too, and so ends a wait. */
+/**
+ * Returns how the newest files with this header wrote dates and numbers.
+ * Manual imports count too, so the owner can approve a new format by importing one file by hand.
+ */
 async function earlierNotation(participant: LocalHome, header: readonly string[]): Promise<Notation> {
   const tables = await participant.tables;
   const newest = (await fileDatasets(participant)).slice(0, COMPARED_MAX);
@@ -165,7 +169,10 @@ async function repeatedBy(participant: LocalHome, made: FileDataset, earlier: Fi
   return isRepeated ? earlier : undefined;
 }
 
-/** Lists the datasets of the same file name, then the folder's datasets with a column in common, then all with the same columns. */
+/**
+ * Lists the datasets from which a new one can inherit its terms of use, best match first.
+ * All have a column in common with it: first those of the same file name, then those of the folder, then any with exactly the same columns.
+ */
 function predecessorsOf(made: FileDataset, { path, names }: FolderFile, others: readonly FileDataset[]): Hex[] {
   const { titles } = made;
   const related = others.filter((other) => other.titles.some((title) => titles.includes(title)));

@@ -1,4 +1,8 @@
-/** Computes the coins that a member pays, locks or receives in each step of a trade. The rules are in docs/spec/trade.md, "States". */
+/**
+ * Computes the coins that a member pays, locks or receives in each step of a trade, for the member's activity list. A step is an event of
+ * the market contract. The owner puts down a deposit with its offer, the buyer (`consumer`) locks the price, and the trade's outcome
+ * decides who gets each. The rules are in docs/spec/trade.md, "States".
+ */
 
 import type { ActivityView, EventView } from '../../../../operations/history.ts';
 import type { OfferView } from '../../../../operations/offers.ts';

@@ -1,4 +1,7 @@
-/** Formats a profile's history as CSV for a spreadsheet. */
+/**
+ * Formats a member's activity (the events on the chain that concern its requests, offers and datasets) as CSV for a spreadsheet.
+ * Other members have written some of this text, so every cell is escaped.
+ */
 
 import { english } from '../../../../base/sentence.ts';
 import { visibleJson, visibleText } from '../../../../base/visible-text.ts';
@@ -7,7 +10,10 @@ import { madeOffline } from '../../../../operations/offline.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
 
-/** Returns CSV (RFC 4180) with one row per entry. With `asOfMs`, the title of an empty last column says how old the entries are. */
+/**
+ * Returns CSV (RFC 4180) with one row per event.
+ * `asOfMs` is set for an export that is made offline, and adds an empty last column whose title says how old the data is.
+ */
 export function activityCsv(
   network: { readonly name: string; readonly chainId: number },
   activity: readonly EventView[],

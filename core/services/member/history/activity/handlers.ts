@@ -1,4 +1,8 @@
-/** Handles the operations on a member's history, from the index of the chain. */
+/**
+ * Lists, searches and exports a member's activity: the contract events about its requests, offers, datasets, coins and membership.
+ * The events come from the local index of the chain.
+ * Each is completed with what a user needs to understand it, such as the other party and the coins that moved.
+ */
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { type Hex, utf8 } from '../../../../base/bytes.ts';
 import { isFree } from '../../../../base/coins.ts';
@@ -26,7 +30,7 @@ import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { activityCsv } from './csv.ts';
 import { outboxList } from './outbox.ts';
 
-/** Every other event is of the kind `trade`. */
+/** The contract events in each category of the activity filter. Every other event is of the kind `trade`. */
 const eventsByKind: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[]>> = {
   requirement: ['Published', 'Closed', 'RequirementPublished', 'RequirementFunded', 'RequirementClosed'],
   offer: ['Offered', 'ReadingsProved', 'OfferMade', 'SegmentProved', 'OfferVerified', 'OfferExpired'],
@@ -53,7 +57,8 @@ async function activityList(member: Member, query: RequestOf<'activity.list'>): 
   const describe = async (event: IndexedEvent) =>
     activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
 
-  // The index cannot tell which events match a search, or which ones moved this member's coins.
+  // Let the index do the paging if it can.
+  // It cannot tell which events match a search or moved this member's coins, so those queries scan all events below.
   if (!search && kind !== 'money') {
     const { items, total } = await participant.index.events(filter, { offset, limit });
     return { items: await mapConcurrently(items, 1, describe), total };
@@ -86,7 +91,9 @@ function eventView({ event, contract, blockNumber, atSeconds, transactionHash, f
   return { event, contract, blockNumber, atSeconds, transactionHash, fields: short, offerId, requestId, datasetId };
 }
 
-/** `older` holds the member's trades of version 1. */
+/**
+ * Adds the details of an event's trade, request or dataset. `older` holds the member's trades on the first release's market (version 1).
+ */
 async function activityView(member: Member, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
   const { offerId, requestId, datasetId, fields, contract } = event;
   const kind = (Object.entries(eventsByKind).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;

@@ -1,4 +1,7 @@
-/** Lists the steps that the chain has not recorded yet: sent transactions that are not final, and jobs that have yet to send theirs. */
+/**
+ * Lists a member's actions that the chain has not recorded yet. They come from two places: the *outbox*, which holds signed transactions
+ * until they are final, and the *agenda*, the queue of background jobs that have yet to send theirs.
+ */
 
 import { unlessMissing } from '../../../../adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
@@ -7,7 +10,7 @@ import type { Member } from '../../work/member.ts';
 
 type OutboxStep = ResponseOf<'outbox.list'>[number];
 
-/** Says what a step is about, by the beginning of its name. The first match wins. Some names occur only in trades of version 1. */
+/** Maps the name of a transaction in the outbox to its subject. The first match wins. Some names occur only in trades of version 1. */
 const stepKinds: readonly (readonly [RegExp, OutboxStep['kind']])[] = [
   [/^record\b/, 'dataset'],
   [/^(publish|close|fund|reclaim)\b/, 'requirement'],

@@ -1,4 +1,8 @@
-/** Saves the evidence of one of the member's trades, and says beforehand what the file reveals (docs/spec/evidence.md). */
+/**
+ * Handles the operations on a trade's *evidence*: a file with which an auditor can verify an ended trade offline.
+ * The file holds the trade's records from the chain and, if the user wishes, the traded data.
+ * `evidence.plan` tells the user what the file would reveal, and `evidence.save` collects, verifies and writes it (docs/spec/evidence.md).
+ */
 import { copyToNewFile } from '../../../../adapters/datasets/copy-to-new-file.ts';
 import type { KeyedFolder } from '../../../../adapters/datasets/keyed-folder.ts';
 import { holdsTable, readTableDocument, type TableDocument } from '../../../../adapters/datasets/table-folder.ts';
@@ -80,7 +84,10 @@ async function loadEndedTrade(member: Member, { offerId }: RequestOf<'evidence.p
   return { offer, table, isSealed: view.sealed === true };
 }
 
-/** A buyer's seed came with the table. An owner's seed is in the dataset's document. */
+/**
+ * Finds the traded table in the home, with the secret seed that is needed to recompute its root hash.
+ * A buyer received the seed with the table, and an owner has it in the dataset's document.
+ */
 async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): Promise<StoredTable | null> {
   await home.tables;
   const folder = [home.folders.receivedFiles(String(offerId)), home.folders.ownFiles(datasetId)].find(({ path }) => holdsTable(path));

@@ -1,4 +1,8 @@
-/** Decides whether a member needs to see coins (docs/spec/shares.md#a-member-without-prices). Its balance does not count. */
+/**
+ * Decides whether the app should show coins to a member. A member who only shares data for free never needs them.
+ * So coins are shown only if the member has a listing, request or trade with a price, or if the chain charges fees.
+ * Merely having a balance does not count (docs/spec/shares.md#a-member-without-prices).
+ */
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
@@ -7,7 +11,10 @@ import { storedListings } from '../../home/listing-records.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 
-/** The index's totals cover all paid trades. Running and unpaid trades are searched among this many of the newest. */
+/**
+ * How many of the newest requests and offers are searched for a price.
+ * This is only for running and unpaid trades, because the index's totals cover all paid ones.
+ */
 const NEWEST = { limit: 100 };
 
 export async function usesCoins(participant: ReadingHome): Promise<boolean> {
@@ -21,6 +28,7 @@ export async function usesCoins(participant: ReadingHome): Promise<boolean> {
   return whileOnline(() => index.reading(() => index.read((tables) => hasPricedTrade(tables, own)), { orOld: true }), false);
 }
 
+/** Whether these accounts have a trade above the market's minimum price, which stands for "free". */
 function hasPricedTrade(tables: IndexTables, own: readonly Hex[]): boolean {
   const totals = own.flatMap((address) => [tables.prices('to', address), tables.prices('from', address)]);
   if (totals.some(({ count, wei }) => wei > BigInt(count) * PRICE_MIN_WEI)) return true;

@@ -1,4 +1,8 @@
-/** Repeats the checks of a trade on this computer. A check that cannot be made is reported as such, and never as passed. */
+/**
+ * Verifies a trade again on this computer, when the user asks for it.
+ * There are two checks: that the offer's zero-knowledge proof is valid, and that the local data still has the hash that its owner recorded
+ * on the chain. A check that cannot be made, for example offline, is reported as not checked, and never as passed.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -19,7 +23,10 @@ type Verdict = Omit<CheckResult, 'subject'>;
 
 const notChecked = (text: Sentence): Verdict => ({ outcome: 'not-checked', text });
 
-/** `compareReceived` compares a buyer's data with its record, in the way of the trade's version. */
+/**
+ * Runs both checks.
+ * `compareReceived` compares a buyer's data with its record, and is passed in because the method depends on the market's version.
+ */
 export async function checkTrade(
   member: Member,
   facts: TradeFacts,
@@ -68,7 +75,10 @@ async function compareOwn({ participant }: Member, datasetId: Hex, recorded: big
   return [{ what: 'dataset-root', local: String(root), chain: String(recorded), holds: root === recorded }];
 }
 
-/** `checks` is null without the record, and empty without the data. */
+/**
+ * Turns the compared hashes into a verdict.
+ * `checks` is null if the chain's record is unavailable, and empty if this computer lacks the data.
+ */
 function judgeData(checks: Comparisons | null): Verdict {
   if (checks === null) return notChecked(say`The network's record of this data is not available, so there is nothing to compare it with.`);
   if (checks.length === 0) return notChecked(say`There is no copy of this trade's data here that Vouchsafe can compare with the record.`);

@@ -1,4 +1,8 @@
-/** Collects the records of one trade: from the home, from the index of the chain, and from the trade's transactions. */
+/**
+ * Collects the facts for the report that shows a member how one of its trades was protected.
+ * They come from the home's documents, from the contract events in the local chain index, and from the trade's transactions, which hold the
+ * proof and the storage nodes' promises to deliver. view.ts turns these facts into text, and check.ts verifies them.
+ */
 
 import { decodeCall } from '../../../../adapters/chain/contract-calls.ts';
 import { asking } from '../../../../adapters/chain/contract-events.ts';
@@ -31,19 +35,25 @@ export interface TradeFacts extends Trade {
   readonly events: TradeEvents;
   /** Undefined for version 1, and if the request is not in the index. */
   readonly market: TradeMarket | undefined;
-  /** Who says that the data is sealed. Only the home's word counts, because the operator can forge the chain. */
+  /**
+   * Which source says that the data is sealed (end-to-end encrypted), or null if none does.
+   * Only the home's own records can be trusted, because the operator can forge the chain.
+   */
   readonly sealedBy: 'home' | 'chain' | null;
   readonly hasPreview: boolean;
   /** The public inputs with which the market verified the offer's proof. */
   readonly signals: readonly bigint[] | null;
-  /** These three are null if the transaction that holds them was not read. */
+  /** `proof`, `promisedBy` and `paidBy` are null if the transaction that holds them was not read. */
   readonly proof: ContractProof | null;
   readonly promisedBy: readonly number[] | null;
   readonly paidBy: 'buyer' | 'judge' | null;
   readonly keyDelivery: KeyDelivery | undefined;
 }
 
-/** Call this within a reading of the index that accepts old data. A record that needs the network is left out while offline. */
+/**
+ * Collects a trade's facts, and omits those that need the network while offline.
+ * Call this inside `index.reading` with `orOld`, so that an outdated index is accepted.
+ */
 export async function collectFacts(member: Member, { offer, version }: Trade): Promise<TradeFacts> {
   const { participant } = member;
   const { index, network } = participant;
@@ -84,7 +94,7 @@ function eventsOfSteps(timeline: readonly StoredEvent[]) {
   const earlier = start < 0 ? timeline : timeline.slice(0, start);
   return {
     published: lastOf(earlier, 'Published', 'RequirementPublished'),
-    // After a split of the PKG, a dataset can have two records, and the first one counts.
+    // Take the first record. A dataset can have two after the key service (PKG) was split among several authorities.
     recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
     verified: lastOf(round, 'Offered', 'OfferVerified'),
     bought: lastOf(round, 'Bought', 'OfferAccepted'),
@@ -111,7 +121,10 @@ async function callDataOf({ participant: { index } }: Member, event: StoredEvent
   return transaction?.data;
 }
 
-/** The market pays an owner only after the buyer's confirmation or the judge's verdict. */
+/**
+ * Returns who released the payment.
+ * The market pays only on the buyer's confirmation or a judge's verdict, so any call other than `confirm` was a judge's.
+ */
 function payerOf(data: string): TradeFacts['paidBy'] {
   return decodeCall('tradeMarket', 'confirm', data) === null ? 'judge' : 'buyer';
 }

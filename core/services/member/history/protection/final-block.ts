@@ -1,11 +1,18 @@
-/** Verifies for a member that a block is final, with the same check as the operator's. */
+/**
+ * Lets a member verify that a block of one of its trades is final, which means that the validators have signed it.
+ * The block and its signatures are fetched from the chain nodes, and go through the same check that the network's operator uses.
+ */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { BlockProofView } from '../../../../operations/operator-views.ts';
 import { blockUnknown, describeFinality, verifyBlock } from '../../../network/block-verification.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 
-/** Returns null on an external chain. @throws AppError `BLOCK_UNKNOWN`, `BLOCK_NOT_VERIFIED`, `CHAIN_UNREACHABLE` */
+/**
+ * Verifies the block at `height`, and tries further nodes if one fails.
+ * Returns null on an external chain, whose blocks Vouchsafe cannot verify.
+ * @throws AppError `BLOCK_UNKNOWN`, `BLOCK_NOT_VERIFIED`, `CHAIN_UNREACHABLE`
+ */
 export async function verifyFinalBlock({ index, network }: ReadingHome, height: number): Promise<BlockProofView | null> {
   const { follower } = index.provider;
   if (follower === null) return null;
@@ -21,7 +28,7 @@ export async function verifyFinalBlock({ index, network }: ReadingHome, height: 
       return block?.hash === knownHash ? block : null;
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // An AppError would end the search, although another node may have the block.
+      // Keep the error instead of throwing it. Throwing would end the search, although another node may have the block.
       failures.push(error);
       return null;
     }

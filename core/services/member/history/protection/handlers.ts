@@ -1,4 +1,8 @@
-/** Handles the operations that show how a trade was protected. While offline, they answer from the stored index of the chain. */
+/**
+ * Handles the operations that show a member how one of its trades was protected.
+ * `protection.get` explains each step from the request to the payment, `protection.check` verifies the proof and the data again, and
+ * `protection.block` verifies a block's signatures. While offline, the first two answer from the stored index of the chain.
+ */
 
 import type { TradeRef } from '../../../../operations/protection.ts';
 import type { CallContext } from '../../../hosting/link.ts';
@@ -9,10 +13,10 @@ import { collectFacts, type Trade } from './facts.ts';
 import { verifyFinalBlock } from './final-block.ts';
 import { describeProtection } from './view.ts';
 
-/** A reading does not repeat a catch-up that is this recent. */
+/** The chain index is not updated again if its last update is this recent. */
 const FRESH_MS = 2000;
 
-/** `checkReceived` and `findTrade` differ between the versions of the market. */
+/** `checkReceived` and `findTrade` are parameters because they differ between the versions of the market contract. */
 export function protectionHandlers(
   member: Member,
   checkReceived: Handlers['received.check'],
@@ -25,7 +29,10 @@ export function protectionHandlers(
     const compareReceived = async () => (await checkReceived({ offerId: trade.offerId }, context)).checks;
     return checkTrade(member, await factsOf(trade), compareReceived, context);
   };
-  /** A reading that accepts old data waits only briefly, but a slow network must not make a command or a check skip anything. */
+  /**
+   * `reading` falls back to old data after a short wait.
+   * Commands and checks first wait for a full update, so that a slow network does not make them skip anything.
+   */
   const catchUp = () => whileOnline(() => participant.index.catchUp(), null);
   return {
     'protection.get': async (trade, { isCommand }) => {

@@ -1,4 +1,8 @@
-/** Describes the steps that lead to a verified offer: request, encryption, record, proof and verification. */
+/**
+ * Writes the first half of the report that shows a user how a trade was protected.
+ * Each step gets a state, a summary and details, based only on the recorded facts.
+ * This file covers the steps up to the verified offer: request, encryption, record, proof and verification. sale-steps.ts covers the rest.
+ */
 
 import { isFree } from '../../../../base/coins.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -76,7 +80,10 @@ function describeDisclosure({ sealedBy }: TradeFacts): Sentence {
     : say`Members see the titles, units and precision of the proved columns, and the period of a feed's delivery.`;
 }
 
-/** Names the public inputs in the circuit's order (docs/spec/proofs.md). The summary of an unused column or a text is 0, and is left out. */
+/**
+ * Explains the proof's public inputs, in the circuit's order (docs/spec/proofs.md).
+ * The inputs for unused columns and text columns are 0, and are left out.
+ */
 function describeInputs(signals: readonly bigint[]): Detail[] {
   const meanings = [
     say`The result R. The value 1 means that all conditions are met.`,
@@ -116,12 +123,15 @@ export function describeVerification(facts: TradeFacts): StepReport {
   return { state: 'done', summary, event, details };
 }
 
-/** Whether a condition, such as one on a median, is beyond the proofs of readings. */
+/** Whether the request has a condition that the proofs of readings cannot cover, such as one on a median. */
 export function hasUnprovedConditions({ offer, version }: TradeFacts): boolean {
   return version === 2 && offer.words !== null && coverageOf(offer.words).afterDelivery !== null;
 }
 
-/** A request for texts alone needs no proof of readings, even if it demands them. */
+/**
+ * Whether the contract has verified proofs of the individual readings.
+ * A request with only text columns gets no such proofs, even if it demands them.
+ */
 export function provesEveryReading({ offer, events: { verified } }: TradeFacts): boolean {
   return offer.checkOnDelivery === false && verified?.event === 'Offered' && verified.args.summaries.some((summary) => summary !== 0n);
 }

@@ -1,4 +1,8 @@
-/** Describes the steps that follow the buyer's decision: re-encryption, decryption and payment. */
+/**
+ * Writes the second half of the report that shows a user how a trade was protected.
+ * It covers the steps after the buyer accepts the offer: re-encryption (the storage nodes convert the data's key for the buyer), decryption
+ * and payment. Each step gets a state, a summary and details, based only on the recorded facts. offer-steps.ts covers the earlier steps.
+ */
 
 import { isFree, roundedCoins } from '../../../../base/coins.ts';
 import { listed, type Sentence, say, verbatim } from '../../../../base/sentence.ts';

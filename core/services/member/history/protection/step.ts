@@ -1,4 +1,7 @@
-/** The parts from which the steps of a trade are described. */
+/**
+ * Types and helpers for the report that shows a user how a trade was protected. The report has one entry for each step of the trade, from
+ * the request to the payment. offer-steps.ts and sale-steps.ts build those entries with these helpers.
+ */
 
 import type { StoredEvent } from '../../../../adapters/chain/index/final-events.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -31,7 +34,7 @@ export function notRecorded({ offer, events, isOffline }: TradeFacts): StepRepor
   return { state: 'waiting', summary: say`The network has no record of this step yet.` };
 }
 
-/** Explains why something that only a transaction holds is missing. */
+/** Explains why a detail that must be read from a transaction, such as the proof, is missing. */
 export function whyUnread({ isOffline }: TradeFacts): Sentence {
   return isOffline
     ? say`This needs the network, which cannot be read right now.`

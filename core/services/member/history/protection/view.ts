@@ -1,4 +1,7 @@
-/** Explains a trade from its records. The app and the command line show the same sentences, and none claims more than the records show. */
+/**
+ * Builds the report that shows a user how a trade was protected: what each party could see, the trade's eight steps, and the limits of that
+ * protection. The app and the command line show the same sentences. No sentence may claim more than the trade's records show.
+ */
 
 import { isFree } from '../../../../base/coins.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -20,7 +23,7 @@ import type { StepReport } from './step.ts';
 export function describeProtection(facts: TradeFacts): ProtectionView {
   const hasValidators = facts.network.chain.genesisHash !== null;
   const consensus = hasValidators ? say`Blockchain with RBFT consensus` : say`External blockchain`;
-  // Members who only share for free never deal with coins or pseudonyms.
+  // A free trade gets other labels, because members who only share for free never deal with coins or pseudonyms.
   const isShared = isFree(facts.offer.price);
   return {
     side: facts.offer.side,

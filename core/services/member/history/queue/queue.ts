@@ -1,4 +1,8 @@
-/** Handles the operations on the queue, which joins the agenda's unsent jobs with the queued shares and listings. */
+/**
+ * Handles the operations on the queue, which shows what the user has decided but the program has not sent yet, typically because it is
+ * offline. The queue merges two lists: background jobs that have yet to send their transaction, and shares and listings that wait to be
+ * created (`QueuedSales`). An entry can be cancelled as long as nothing is signed or on its way.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import { QueuedSales } from '../../selling/queue/queued-sales.ts';
 import type { Feature } from '../../work/feature.ts';

@@ -1,4 +1,8 @@
-/** Lists and cancels the agenda's jobs that have yet to send what the user has decided on (docs/spec/queue.md). */
+/**
+ * Lists and cancels the user's actions that have not been sent yet, such as an offer made while offline (docs/spec/queue.md). Each is a job
+ * in the *agenda*, the member's queue of background jobs. A job can be cancelled only until its transaction is signed, which shows in the
+ * *outbox*, where every signed transaction is stored before it is sent.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { QueueEntryView } from '../../../../operations/queue.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
@@ -15,7 +19,7 @@ import type { Job } from '../../work/agenda/stored-jobs.ts';
 import { blockingErrorOf, isQueued, type Member, whileOnline } from '../../work/member.ts';
 
 interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
-  /** The beginning of the step's name in the outbox. */
+  /** The prefix of the name that the step's transaction gets in the outbox. */
   readonly transaction: string;
   /** A transaction up to this block belongs to an earlier offer with the same id. */
   readonly endedUpToBlock?: number;
@@ -43,13 +47,13 @@ export async function listQueuedJobs(member: Member): Promise<QueueEntryView[]> 
   return entries;
 }
 
-/** A single command runs no job, so there every stored job is `queued`. */
+/** Returns a job's state for the list. A one-off command runs no background jobs, so it shows every stored job as `queued`. */
 function stateOf(member: Member, { entry, state }: JobView): QueueEntryView['state'] {
   if (state === 'failed') return 'failed';
   return state === 'running' && !isQueued(member, entry) ? 'sending' : 'queued';
 }
 
-/** Returns false if it is too late. The job then goes on. */
+/** Cancels a job. Returns false if it is too late for that, and the job then continues. */
 export async function cancelQueuedJob(member: Member, id: string): Promise<boolean> {
   const { participant, agenda } = member;
   const job = agenda.views().find(({ entry }) => workId(participant, entry) === id)?.entry;
@@ -58,18 +62,21 @@ export async function cancelQueuedJob(member: Member, id: string): Promise<boole
   const upload = sale && agenda.view({ kind: 'dataset', id: sale.datasetId })?.entry;
   if (!(await removeUnlessSigned(member, job))) return false;
 
-  // The price of a purchase stays locked without its confirmation, so a job must still see the trade to its end.
+  // Only a confirmation was cancelled. The price is still locked, so add a job that follows the trade to its end.
   if (job.kind === 'purchase' && (await loadPurchase(participant, job.id))?.state === 'received') await agenda.add(job);
   if (sale !== undefined) await participant.documents.remove(saleDocument(job.id));
   if (upload !== undefined && !upload.paused) {
     const isOnlyForThisOffer = upload.sinceMs >= job.sinceMs && !(await isNeededByOffer(member, upload.id));
-    // Stopping the offer may have paused its upload, so an upload that stays is resumed.
+    // Cancel the dataset's upload if it was only for this offer. Otherwise resume it, because stopping the offer may have paused it.
     await (isOnlyForThisOffer ? removeUnlessSigned(member, upload) : agenda.add(upload));
   }
   return true;
 }
 
-/** The job's run has ended before the outbox is read, so nothing can be signed after the check. */
+/**
+ * Removes a job, and puts it back if its transaction is already signed. Returns whether it stays removed.
+ * The job is stopped before the outbox is read, so nothing can be signed after the check.
+ */
 async function removeUnlessSigned(member: Member, job: Job): Promise<boolean> {
   await member.agenda.remove(job);
   let isRemoved = false;
@@ -88,13 +95,16 @@ async function isSigned({ participant: { outbox } }: Member, { transaction, ende
   return (await outbox.finished()).some(({ name, blockNumber }) => name.startsWith(transaction) && blockNumber > endedUpToBlock);
 }
 
-/** The job of an offer would start its dataset's upload again. */
+/** Whether a queued offer needs this dataset. Its upload cannot be cancelled then, because the offer's job would start it again. */
 async function isNeededByOffer({ participant, agenda }: Member, datasetId: string): Promise<boolean> {
   const drafts = (await sales(participant)).filter((sale) => sale.datasetId === datasetId && isDraft(sale));
   return drafts.some(({ offerId }) => agenda.view({ kind: 'offer', id: offerId })?.entry.paused === false);
 }
 
-/** Returns undefined if the job has sent its step, or if it works for a feed, a listing or an order, which would start it again. */
+/**
+ * Describes what a job has yet to send. Returns undefined if that is already sent, or if the job belongs to a feed, a listing or an order,
+ * which would restart it after a cancellation.
+ */
 async function unsentStep(member: Member, job: Job): Promise<UnsentStep | undefined> {
   const { kind, id } = job;
   if (kind === 'offer') return unsentOffer(member, id);
@@ -129,7 +139,8 @@ async function unsentPurchase(member: Member, { id, decided }: Job): Promise<Uns
   const state = (await loadPurchase(member.participant, id))?.state ?? 'found';
   if (decided.accept && offer.state === 'open' && (state === 'found' || state === 'fetched'))
     return { kind: 'purchase', title, transaction: `buy-${id}-` };
-  // The confirmation that follows a purchase by itself is part of that purchase, which is signed.
+  // List only a confirmation that the user has asked for separately.
+  // An automatic confirmation is part of its purchase, which is already signed.
   if (!decided.accept && offer.state === 'sold' && state === 'received')
     return { kind: 'confirmation', title, transaction: `confirm-${id}` };
   return undefined;

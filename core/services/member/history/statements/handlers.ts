@@ -1,4 +1,8 @@
-/** Handles the operations on the rates and on the member's own statements. A statement includes the trades of the member's delegates. */
+/**
+ * Handles the operations on a member's monthly statements. Members trade in coins, and settle in real money at the *rates* in the network
+ * file. A statement lists one month's payments and their value. It includes the trades of the member's delegates, the separate homes that
+ * trade for it on unattended computers.
+ */
 
 import type { OwnMonth } from '../../../../operations/statements.ts';
 import type { PaymentFilter } from '../../../../sharing/chain-index.ts';
@@ -16,10 +20,11 @@ import { totalWorth } from './total-worth.ts';
 
 export function statementHandlers({ participant, host }: Member): Handlers<'statement.'> {
   const { index, network } = participant;
-  // A statement needs the newest rates. On an idle chain, the program looks for a new file only every ten minutes.
+  // Fetch the network file first, because a statement needs the newest rates.
+  // On an idle chain, the program checks for a new file only every ten minutes.
   const withNewestData = async <Result>(work: (rates: Rates | undefined, asOfMs: number | undefined) => Promise<Result>) => {
     const isRenewed = await participant.renewNetwork();
-    // The other figures must use the same rates.
+    // Announce the new network file, so that the rest of the program uses the same rates.
     if (isRenewed) host.notify('renewed', {});
     const { rates } = isRenewed ? (await networkIn(participant.home)).network : network;
     return readWithAge(participant, (asOfMs) => work(rates, asOfMs));

@@ -1,4 +1,7 @@
-/** Converts what a member has earned or spent to money. Each trade counts at the rate of its day, as in a statement. */
+/**
+ * Converts a total of coins that a member has earned or spent into real money. The network's exchange rate can change, so the total cannot
+ * simply be multiplied. Instead, the trades behind it are looked up, and each counts at the rate of its day, as in the monthly statements.
+ */
 import type { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { RequestOf } from '../../../../operations/table.ts';

@@ -1,6 +1,7 @@
 /**
- * Ends a trade: takes an offer back, or settles a trade that has timed out.
- * Scripts rely on the exit status, so a step succeeds only if the trade ended in the way that the step asks for.
+ * Ends a trade on the user's request. An owner can take an offer back (`revoke`).
+ * After a timeout, the owner can close an unsold offer (`expire`) or ask for the price (`claim`), and the buyer can ask for a `refund`.
+ * Scripts rely on the exit status, so a step succeeds only if the trade has ended in the way that the step asks for.
  */
 
 import { AppError } from '../../../../base/app-error.ts';
@@ -22,8 +23,8 @@ const steps = {
 type EndingStep = keyof typeof steps;
 
 /**
- * Does what is possible for the step, and returns the offer. A trade that has timed out is settled, even if the step wants another end.
- * `resume` advances the workflow of the member's side.
+ * Tries to end the trade, and returns the offer's new state. A trade that has timed out is settled, even if that gives another outcome than
+ * the step asks for. `resume` advances the member's own sale or purchase.
  */
 export async function endTrade(
   participant: TradingHome,
@@ -49,7 +50,7 @@ export async function endTrade(
   return recorded();
 }
 
-/** @throws AppError `OFFER_TOO_EARLY`, `OFFER_WRONG_STATE` */
+/** Throws unless the offer is in a state in which the step has succeeded. @throws AppError `OFFER_TOO_EARLY`, `OFFER_WRONG_STATE` */
 export function requireDone(step: EndingStep, { state, dueAt }: Pick<TradeOffer, 'state' | 'dueAt'>): void {
   const { done, early, failure } = steps[step];
   if (done.some((each) => each === state)) return;

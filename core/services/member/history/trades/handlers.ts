@@ -1,4 +1,7 @@
-/** Handles the operations that show and end the trades of both sides. Every step that changes a trade runs as a job of the agenda. */
+/**
+ * Handles the operations that list, show and end a member's trades, as owner or as buyer. A trade is identified by the id of its offer.
+ * Every step that changes a trade runs as a job of the agenda, the member's queue of background jobs.
+ */
 
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -31,7 +34,7 @@ export function tradeHandlers(member: Member) {
     'offer.get': ({ offerId, ...lookup }, caller) => requireOfferView(member, offerId, lookup, caller),
     'offer.trust': () => trustIn(participant),
     'offer.step': (request, caller) => takeStep(member, request, caller),
-    // A window must not take an unreachable chain for an offer without terms, so this handler fails as it does for a command.
+    // `isCommand` makes this fail while the chain is unreachable. Otherwise the app would show the offer as having no terms of use.
     'market.stated': async ({ offerId }) =>
       statedView((await findTrade(member, offerId, { everybody: true }, { isCommand: true }))?.seen ?? null),
   } satisfies Partial<Handlers>;
@@ -47,7 +50,7 @@ async function takeStep(member: Member, { offerId, step }: RequestOf<'offer.step
     });
   const [kind, side] = step === 'refund' ? (['purchase', 'consumer'] as const) : (['offer', 'owner'] as const);
   const offer = await endTrade(participant, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
-  // A command prints the trade even if it has not ended as asked.
+  // Report the trade before `requireDone` can throw, so that a command prints it even if it has not ended as asked.
   caller.onProgress({ step, fraction: null, note: { trade: await requireOfferView(member, offerId, { side }, caller) } });
   requireDone(step, offer);
   return { blockNumber: await endingBlock(participant, offer) };
@@ -85,6 +88,7 @@ function statedView(seen: DescribedOffer | null): StatedView {
   };
 }
 
+/** Returns whom a member must trust in this network: the judges of disputed sales, and the contributors to the proving keys. */
 export async function trustIn({ home, network, documents }: Pick<Participant, 'home' | 'network' | 'documents'>): Promise<TradeTrustView> {
   const earlier = network.authorities?.members.find(({ account }) => account === network.earlier?.enrolmentAddress);
   const records = [await documents.list(saleDocument.prefix), await documents.list(boughtDocument.prefix)];

@@ -1,11 +1,17 @@
-/** Finds the pseudonyms whose paid sales are too many for memory, so the index sums and pages them. Feeds can sell a million a year. */
+/**
+ * Finds the member's pseudonyms that have too many paid sales to hold in memory. Feeds sell each period separately, which can add up to a
+ * million sales a year. For these *large sellers*, lists of trades and payments let the chain index compute totals and pages.
+ */
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const SALES_IN_MEMORY_MAX = 1000;
 
-/** Leaves out a pseudonym with offers of version 1, because the index counts their payments and cannot list them. */
+/**
+ * Returns the addresses of the large sellers. A pseudonym with offers on the first release's market (version 1) is never included, because
+ * the index counts those payments but cannot list them.
+ */
 export function largeSellers({ pseudonyms }: LocalHome, tables: IndexTables): Hex[] {
   const isLarge = (address: Hex) =>
     tables.prices('to', address).count > SALES_IN_MEMORY_MAX && tables.named('OfferMade', address).length === 0;

@@ -1,4 +1,9 @@
-/** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
+/**
+ * Filters, sorts and pages the list of a member's trades. Most trades are in memory, but two large groups are read only as far as the page
+ * needs: a subscriber's archived deliveries, and the paid sales of *large sellers* (pseudonyms with very many sales). Sorting uses cheap
+ * *brief* views, and only the shown page is completed with names and texts. The parameter `older` takes the complete views of trades from
+ * an earlier market contract.
+ */
 
 import type { IndexTables, PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
 import { archiveOf, type DeliveryFilter } from '../../../../adapters/home/archive.ts';
@@ -54,7 +59,7 @@ export function sortedTrades(member: Member, trades: readonly OwnTrade[]): Sorte
   return { running, ended };
 }
 
-/** Reads the trades. If the chain is unreachable, a window gets the records of the home. */
+/** Reads the trades. If the chain is unreachable, a command fails, while the app falls back to the home's own records. */
 async function readTrades({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
   if (isCommand) return read(true);
   return (await whileOnline(() => read(true), null)) ?? read(false);
@@ -68,7 +73,10 @@ interface ListStart {
 
 const noRest: PriceTotal = { count: 0, wei: 0n };
 
-/** Leaves out the deliveries that were archived meanwhile. Query the archive before the next `await`, or one could be listed twice. */
+/**
+ * Removes the entries that have been archived since they were read.
+ * The caller must query the archive before its next `await`, or a delivery could be listed twice.
+ */
 export function stillUnarchived<Entry extends ListEntry>({ participant }: Member, entries: readonly Entry[]): readonly Entry[] {
   const archive = archiveOf(participant.home);
   return archive.exists ? entries.filter(({ view }) => view.side === 'owner' || !archive.has(view.offerId)) : entries;
@@ -96,7 +104,9 @@ export async function newestArchived(
 
 type TradeQuery = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>;
 
-/** Returns null if no archived delivery can match, because each is a paid purchase. */
+/**
+ * Translates a query into a filter for the archive. Returns null if nothing there can match, because the archive holds only paid purchases.
+ */
 async function archiveFilter({ participant }: Member, query: TradeQuery): Promise<DeliveryFilter | null> {
   const { side, state = 'paid', offerId, datasetId, requestId, person, onlyWithData } = query;
   if (side === 'owner' || (state !== 'paid' && state !== 'ended') || !archiveOf(participant.home).exists) return null;
@@ -136,7 +146,7 @@ async function newestLargeSales(
   return whileOnline(() => participant.index.read(read), none);
 }
 
-/** Returns undefined if all paid sales match. */
+/** Returns the paid sales of `owners` that may match the query, or undefined if the query has no filter and all of them match. */
 function filteredSales(
   tables: IndexTables,
   owners: readonly Hex[],
@@ -152,7 +162,7 @@ function filteredSales(
   return person !== undefined || search ? own(tables.offers({ owners }).items) : undefined;
 }
 
-/** Lists an ended offer without its record. */
+/** Builds the list entry of an ended offer from the chain index alone, without the home's record. */
 export function endedOfferEntry(member: Member, side: OwnTrade['side'], offer: IndexedOffer): ListEntry {
   const { offerId, requestId, datasetId, price } = offer;
   return { view: briefView(member, { offerId: String(offerId), side, requestId, datasetId, offer, work: undefined }, 0n, false), price };
@@ -221,7 +231,7 @@ export async function listedTrades(
     .sort(newestFirst)
     .concat(earlier.filter(({ view }) => isOver(view)));
   first.sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right));
-  // An ended trade is under way only if the buyer has paid and must still receive the data.
+  // For the filter `under-way`, ended trades come first. They match it only if the buyer has paid and must still receive the data.
   return { entries: state === 'under-way' ? last.concat(first) : first.concat(last), rest };
 }
 

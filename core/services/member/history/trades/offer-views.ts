@@ -1,4 +1,8 @@
-/** Builds the view of a trade. A brief view needs no lookup, so lists filter and sort those, and complete only one page. */
+/**
+ * Builds what the app and the command line show about one trade, from its offer on the chain, its record in the home (`work`), and its job
+ * in the agenda (the queue of background jobs). There are three levels of detail. `briefView` needs no lookups, so lists can filter and
+ * sort many of them. `listedView` adds names and conditions for the shown page, and `findTrade` also adds the offer's description.
+ */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -73,7 +77,10 @@ export function briefView(member: Member, trade: OwnTrade, now: bigint, received
   };
 }
 
-/** Whether a job is making the offer or the purchase. A job's brief poll of the chain does not count: no event announces its end. */
+/**
+ * Whether a job is making the offer or the purchase right now.
+ * A job that only polls the chain does not count, because no event would tell the app that the poll has ended.
+ */
 function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
   if (work?.state === 'ended') return false;
   const job = agenda.view({ kind: side === 'owner' ? 'offer' : 'purchase', id: offerId });
@@ -82,7 +89,10 @@ function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: 
   return job.attended && (offer?.state === 'open' || offer?.state === 'sold');
 }
 
-/** A job that only watches its trade also waits for the network, but it has nothing to send. */
+/**
+ * Whether the trade has a step that waits to be sent.
+ * A job that only watches its trade also waits for the network, but has nothing to send.
+ */
 function hasQueuedStep(member: Member, { side, offerId, work }: OwnTrade): boolean {
   const name = { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId } as const;
   if (work?.state === 'ended' || !isQueued(member, name)) return false;
@@ -100,7 +110,10 @@ function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waits
   return party === side ? 'me' : party;
 }
 
-/** Marks a purchase as sealed if the home's own request says so, and its data too. An owner's record says it by itself. */
+/**
+ * Marks a purchase as sealed (end-to-end encrypted) if the home's own request asks for that, and any received data is signed accordingly.
+ * A sale needs no such check, because the owner's record says whether it is sealed.
+ */
 export async function withSeal({ participant }: Member, view: OfferView): Promise<OfferView> {
   const listingId = view.side === 'consumer' ? await sealedListingOf(participant, view.requestId as Hex, '') : null;
   if (listingId === null) return view;
@@ -115,11 +128,13 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const dataset = await member.participant.documents.load(datasetDocument(ownId));
   const known = await whileOnline(() => loadPublishedRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
-  // Received data keeps the owner against whom it was checked. The chain lacks a draft, and a purchase that a restore has lost.
+  // For received data, show the stored owner against whom it was checked.
+  // The stored owner is also used if the chain lacks the offer, as for a draft, or a purchase lost in a restore of the network.
   const origin = view.received || view.owner === nobody ? await loadOrigin(member.participant, offerId) : undefined;
   const owned = view.owner === nobody ? (dataset ?? origin) : (origin ?? view);
   const { sale } = view;
-  // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
+  // The market does not record why an offer ended unsold.
+  // Up to the request's deadline, only the owner can end it, so it must have been taken back.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
   return {
     ...(await withSeal(member, view)),
@@ -146,7 +161,10 @@ interface Lookup {
   readonly everybody?: boolean | undefined;
 }
 
-/** Returns the whole view of one trade, and the offer's description. If the chain is unreachable, a window gets what the home knows. */
+/**
+ * Returns the complete view of one trade, and the offer's description.
+ * If the chain is unreachable, a command fails, while the app gets what the home has stored.
+ */
 export async function findTrade(
   member: Member,
   offerId: string,
@@ -174,7 +192,7 @@ export async function findTrade(
 
   const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
-  // A member sees its delegate's trades, but only the delegate can take steps in them.
+  // A member sees the trades of its delegates (its homes on unattended computers), but only the delegate can take steps in them.
   const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
   return { view: { ...view, ...watching, ...(seen?.isSealed && !view.received && { sealed: true }), answer: columnsView(seen) }, seen };
 }

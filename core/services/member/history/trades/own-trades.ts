@@ -1,7 +1,7 @@
 /**
- * Joins the member's offers on the chain with its records of sales and purchases.
- * The result stays in memory. Only offers that a new block names are read again, so finished trades cost no lookup.
- * Archived deliveries are read only on demand.
+ * Keeps an in-memory list of the member's trades, from which the lists of offers and payments are built. Each trade joins an offer on the
+ * chain with the home's record of the sale or purchase (`work`). After the first read, only the offers that new blocks have changed are
+ * read again. A subscriber's finished deliveries, which the home has moved into its archive, are loaded only on demand.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -47,13 +47,16 @@ export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer)
   return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];
 }
 
-/** After this many changes the cache is read again, so a program that runs for months does not collect its finished trades. */
+/** The cache is rebuilt after this many changes, so that finished trades do not pile up in a program that runs for months. */
 const CHANGES_MAX = 10_000;
 
 class TradeCache {
   readonly #participant: ReadingHome;
   readonly #mutex = createQueue();
-  /** The offers of the first `#pseudonyms` pseudonyms. A change replaces the map. */
+  /**
+   * The cached offers. `#pseudonyms` says how many of the member's pseudonyms they cover, so setting it to 0 forces a full read.
+   * A change replaces the map.
+   */
   #offers: ReadonlyMap<string, PricedOffer> = new Map();
   #pseudonyms = 0;
   #archiveRevision = 0;
@@ -85,7 +88,7 @@ class TradeCache {
 
     const from = [offers, sold, bought, archive.revision];
     if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
-      // The record of a reopened delivery may be only in the archive.
+      // A delivery that was archived and then reopened may still have its record only in the archive.
       const names = archive.reopenedOffers().map((offerId) => boughtDocument(offerId).name);
       const reopened = await this.#participant.records(boughtDocument, names);
       const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));

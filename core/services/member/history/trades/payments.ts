@@ -1,4 +1,8 @@
-/** Lists and sums the member's paid trades. The parameter `older` takes the payments from an earlier market. */
+/**
+ * Lists a member's paid trades, and sums them by month and year. The payments come from three sources: the trades in memory, a subscriber's
+ * archive of finished deliveries, and the chain index. The index serves the member's delegates (its homes on unattended computers) and its
+ * large sellers (pseudonyms with too many sales for memory). The parameter `older` adds the payments from an earlier market contract.
+ */
 
 import type { PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
@@ -43,8 +47,9 @@ interface IndexedSide {
 }
 
 /**
- * Lists the unarchived payments of all but the `indexed` accounts, which are the delegates and the large sellers.
- * The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE`
+ * Returns the payments in memory, and the `indexed` accounts whose payments must be read from the index instead.
+ * This needs the chain, because the home's records alone could omit a payment.
+ * @throws AppError `CHAIN_UNREACHABLE`
  */
 async function payments(
   member: Member,
@@ -69,7 +74,10 @@ async function payments(
 
 const directions = { owner: 'to', consumer: 'from' } as const;
 
-/** Returns these accounts' payments that can be on the requested page or before it. `older` sums their other ones. */
+/**
+ * Returns these accounts' payments that can be on the requested page or before it.
+ * The result's `older` is the total of their remaining payments.
+ */
 async function indexedPayments(
   member: Member,
   accounts: readonly IndexedSide[],

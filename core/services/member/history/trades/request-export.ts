@@ -1,4 +1,7 @@
-/** Saves all purchases of a request as one table, and says which purchases it leaves out. */
+/**
+ * Exports everything that a buyer has bought for one request as a single table. Several owners can answer the same request, so each row
+ * names its seller. Purchases that cannot be included, for example because they were refunded or deleted, are reported with the reason.
+ */
 
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -30,7 +33,10 @@ const leftOutText: Record<Reason, (offerId: string) => Sentence> = {
 /** The most purchases that an error names. */
 const NAMED_MAX = 3;
 
-/** Works offline. @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*` */
+/**
+ * Writes the table and, if asked, a note about the data's origin. Works offline.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
+ */
 export async function exportPurchases(
   member: Member,
   { requestId, path, format, note, keepsExisting = false }: RequestOf<'requirement.export'>,
@@ -89,7 +95,7 @@ async function selectPurchases(member: Member, requestId: Hex, signal: AbortSign
   return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
 }
 
-/** Also decides offline, when only the home's record is known. */
+/** Whether the member has bought this offer. Offline, the home's record decides. */
 function isBought({ outcome, chainState, workState }: OfferView): boolean {
   if (outcome !== null) return outcome !== 'unsold';
   return chainState === 'sold' || (workState !== null && workState !== 'found' && workState !== 'fetched');
@@ -98,7 +104,7 @@ function isBought({ outcome, chainState, workState }: OfferView): boolean {
 function reasonToLeaveOut({ outcome, workState, received, record }: OfferView): Reason | null {
   if (outcome === 'at-fault' || outcome === 'no-verdict') return 'refunded';
   if (workState === 'refused' && (outcome === null || !received)) return 'disputed';
-  // The folder exists before the preview is checked.
+  // `received` alone is not enough: in the state `opened`, the data's folder exists, but the data is not yet checked against its preview.
   if (received && workState !== 'opened') return null;
   if (record?.received) return 'deleted';
   return workState === 'ended' ? 'disputed' : 'not-received';
@@ -110,7 +116,7 @@ async function receivedPurchase({ participant }: Member, offerId: string, reques
   return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
 }
 
-/** A seller has the name that the buyer gave, or its address. Sellers whose names look alike get both. */
+/** Labels each seller with the name that the buyer gave it, or otherwise with its address. Sellers whose names look alike get both. */
 export function sellerNames(owners: readonly Hex[], names: ReadonlyMap<Hex, string>): Map<Hex, string> {
   const nameOf = (owner: Hex) => names.get(owner)?.trim() || owner;
   const alike = Map.groupBy(new Set(owners), (owner) => visibleLine(nameOf(owner)).normalize().toLowerCase());

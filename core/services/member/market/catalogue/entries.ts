@@ -1,6 +1,7 @@
 /**
- * Implements a member's actions on the catalogue: read the catalogue, add a dataset to it, and withdraw an entry.
- * Every action is safe to repeat, because the proxies store the whole catalogue and an action keeps no progress of its own.
+ * Reads the catalogue, and adds or withdraws a member's own entries.
+ * An entry is an owner's signed description of a dataset, without a price, from which buyers learn what they could request.
+ * Every action is safe to repeat, because the storage nodes (proxies) hold the whole catalogue, and an action keeps no progress of its own.
  */
 
 import { AppError } from '../../../../base/app-error.ts';
@@ -100,7 +101,7 @@ export async function unlistDataset(participant: TradingHome, datasetId: Hex): P
 type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
 
 /**
- * Withdraws the entry of a deleted dataset. Sends no needless withdrawal, because it counts against the quota.
+ * Withdraws the entry of a deleted dataset. Nothing is sent if there is no entry, because a withdrawal counts against the owner's quota.
  * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
 export async function withdrawEntry(participant: TradingHome, dataset: Owned): Promise<void> {
@@ -111,6 +112,7 @@ async function ownEntry(participant: TradingHome, dataset: Owned): Promise<Entry
   return (await readEntries(catalogueSources(participant, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
 }
 
+/** Signs and sends a new entry for a dataset. `words` is its JSON description, and an empty text withdraws the entry. */
 async function replaceEntry(participant: TradingHome, dataset: Owned, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);

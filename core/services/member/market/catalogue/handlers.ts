@@ -1,4 +1,7 @@
-/** Handles the operations on the catalogue, terms of use and past trades. */
+/**
+ * Handles the operations on the catalogue, in which owners describe their datasets for buyers, and on the terms of use that owners attach
+ * to datasets. It also serves the statistics about earlier requests, prices and trades that help a buyer decide.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { visibleText } from '../../../../base/visible-text.ts';
@@ -16,8 +19,8 @@ import { pastPrices, pastRequests } from '../requests/past-requests.ts';
 import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from './entries.ts';
 
 /**
- * Storage nodes do not announce changes, and send a long catalogue page by page.
- * So a window gets such a catalogue from memory for this long, which is less than the pause between its reloads.
+ * How long the app gets a long catalogue from memory. Storage nodes do not announce changes, and send such a catalogue page by page.
+ * This time is shorter than the interval at which the app reloads it.
  */
 const CACHE_MS = 50_000;
 
@@ -25,7 +28,7 @@ export function catalogueHandlers(
   member: Member,
 ): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { participant } = member;
-  /** A window also shows these screens on a network of version 1. */
+  /** On a network of version 1, only commands are refused, because the app shows these screens there too. */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
   const catalogue = async ({ isCommand }: CallContext) => {

@@ -1,4 +1,8 @@
-/** Reads which working hours a feed had at which time, from the versions of its listing. */
+/**
+ * Builds a feed's calendar: which working hours applied at which time.
+ * Buyers use it to tell missing data from times at which the machine was not meant to run.
+ * An owner changes the hours by publishing a new version of the feed's listing, so the calendar needs all versions from the storage nodes.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import { type Calendar, calendarOf } from '../../../../sharing/listings/calendar.ts';
@@ -32,7 +36,7 @@ export async function readCalendar(participant: TradingHome, { listing: newest, 
   return calendarOf([...earlier, newest], participant.clock.nowMs());
 }
 
-/** A missing or invalid version states no working hours, so it excuses no missing period. */
+/** Reads one version. A missing or invalid version is treated as having no working hours, so it cannot excuse missing data. */
 async function readVersion(participant: TradingHome, link: string, version: number): Promise<Version> {
   try {
     const { sinceSeconds, feed } = (await readListing(participant, link, version)).listing;

@@ -1,6 +1,7 @@
 /**
- * Reads the catalogue from all proxies. A single proxy can neither forge an entry nor bring back an entry that its owner has withdrawn.
- * To withdraw an entry, the owner signs a newer entry whose `words` are empty. The code calls such a withdrawal "taken back".
+ * Reads the catalogue of datasets from all storage nodes (proxies), and merges their copies.
+ * Each entry is signed by its owner and the newest one wins, so a single proxy can neither forge an entry nor bring back a withdrawn one.
+ * To withdraw an entry, the owner signs a newer entry with an empty description (`words`). The code calls such a withdrawal "taken back".
  */
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';

@@ -1,4 +1,8 @@
-/** Reads listings from the storage nodes. One node can neither forge a listing nor hide a version that the other nodes have. */
+/**
+ * Reads listings from the storage nodes, and builds their views for the catalogue. A listing is an owner's signed description of a dataset
+ * or feed with a price, and each change makes a new version. All nodes are asked, so one node can neither forge a listing nor hide a
+ * version that the others have. An *unlisted* listing is encrypted, and opens only with the secret in its link.
+ */
 
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -169,7 +173,7 @@ export function listingEntryView({ listing, owner, secret }: KnownListing): Entr
   };
 }
 
-/** Returns a feed's working hours, and the columns that are thinned by another rule than the feed's own. */
+/** Returns a feed's working hours, and the columns that combine an interval's readings by another rule (`take`) than the feed's default. */
 export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'takes' | 'hours'> {
   const every = feed?.cadence.every;
   const takes = columns.slice(1).flatMap(({ title, kind }, place) => {
@@ -179,7 +183,10 @@ export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'ta
   return { takes, hours: feed?.hours ?? null };
 }
 
-/** Estimates the time between a feed's rows. A feed that started without a past period states one row, which says nothing. */
+/**
+ * Estimates the time between a feed's rows.
+ * A row count of 1 is ignored, because a feed that started without past data states it as a placeholder.
+ */
 function sampleInterval({ feed, sampling, rows }: Listing): number | null {
   if (feed === null) return null;
   const { periodSeconds, every } = feed.cadence;

@@ -1,4 +1,8 @@
-/** Asks the storage nodes for the newest versions of many listings. The numbers are unsigned, so they only say which listings to read. */
+/**
+ * Asks the storage nodes for the newest version numbers of many listings at once.
+ * A buyer with many feeds uses this to find out cheaply which listings their owners have changed.
+ * The numbers are not signed, so they are only a hint: the caller must then read and verify those listings.
+ */
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { VERSIONS_ASKED_MAX } from '../../../../sharing/listings/version-numbers.ts';
@@ -14,7 +18,8 @@ export function readVersionNumbers(participant: TradingHome, listingIds: readonl
 }
 
 /**
- * Returns the number that each node names for each listing. Returns null if so many nodes lack the route that a version could be missed.
+ * Returns, for each listing, the version that each node reports.
+ * Returns null if so many nodes lack this HTTP route that a new version could be missed.
  * @throws AppError `CATALOGUE_UNREACHABLE`
  */
 export async function versionNumbersAt(sources: CatalogueSources, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
@@ -27,7 +32,7 @@ export async function versionNumbersAt(sources: CatalogueSources, listingIds: re
   return new Map(listingIds.map((listingId, place) => [listingId, complete.map((numbers) => numbers[place] as number)]));
 }
 
-/** A node without the route gives no numbers. */
+/** Asks one node, in batches. Returns an empty list if the node is too old to support this request. */
 async function numbersAt(node: CatalogueProxy, listingIds: readonly Hex[], signal: AbortSignal): Promise<number[]> {
   const numbers: number[] = [];
   for (let done = 0; done < listingIds.length; done += VERSIONS_ASKED_MAX) {

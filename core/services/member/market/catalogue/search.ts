@@ -1,4 +1,8 @@
-/** Searches the whole catalogue: the listings, and the entries without a price. */
+/**
+ * Searches the catalogue of data that owners offer.
+ * It has two kinds of items: listings (datasets and feeds with a price), and plain entries, which only describe a dataset.
+ * Both are fetched from the storage nodes and filtered on this computer. A dataset that has both appears only as its listing.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { listingTexts } from '../../../../operations/catalogue.ts';
@@ -17,7 +21,7 @@ import type { Handlers, Member } from '../../work/member.ts';
 import { ofActiveOwners, readCatalogue } from './entries.ts';
 import { type KnownListing, listingEntryView, newestListings } from './read-listings.ts';
 
-/** A window gets a long catalogue from memory for this long, so that typing a search does not read all nodes for each letter. */
+/** How long the app gets a long catalogue from memory, so that typing a search does not query all storage nodes on each keystroke. */
 const CACHE_MS = 50_000;
 
 export function catalogueSearch(member: Member): Handlers['listing.search'] {

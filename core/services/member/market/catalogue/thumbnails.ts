@@ -1,4 +1,7 @@
-/** Reduces a listing's preview to the small chart in the catalogue's list. */
+/**
+ * Builds the small chart that the catalogue shows next to a listing. It comes from the listing's preview, a coarse summary of the data that
+ * buyers may see before paying. The thumbnail keeps only one column, with the lowest and highest value of each group of rows.
+ */
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { memoizedByKey } from '../../home/memo.ts';
 import type { TradingHome } from '../../home/ports.ts';
@@ -10,7 +13,11 @@ type Thumbnail = NonNullable<ResponseOf<'listing.thumbnail'>>;
 /** Thumbnails are cached, because a version never changes and its preview can have 256 kB. */
 const thumbnails = memoizedByKey<Thumbnail | null>(500);
 
-/** Takes the first column whose values change, because a constant says little. @throws AppError `PREVIEW_MISSING` */
+/**
+ * Returns a listing's thumbnail, or null if there is nothing to draw.
+ * It prefers the first column whose values vary, because a flat line says little.
+ * @throws AppError `PREVIEW_MISSING`
+ */
 export function thumbnailOf(participant: TradingHome, { listingId, version }: RequestOf<'listing.thumbnail'>): Promise<Thumbnail | null> {
   return thumbnails(participant, `${listingId} ${version}`, async () => {
     const preview = await readListingPreview(participant, await readListing(participant, listingId, version));

@@ -1,4 +1,8 @@
-/** Handles the operations on previews. */
+/**
+ * Handles the operations on previews. A preview is a chart, and perhaps some rows, that an owner lets a buyer see before paying.
+ * The offer holds its hash (the *claim*), so the delivered data can be compared with it.
+ * These handlers show or plan a preview, and report whether the judges, who decide disputed sales, support that comparison.
+ */
 
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -19,7 +23,7 @@ import { judgesKnowing, nodesKnowing } from '../rule-support.ts';
 import { fetchPreview, ownPreview } from './previews.ts';
 import { describePreview, ownPreviewView } from './views.ts';
 
-/** A window shows many offers at once, so they share the judges' answers for this long. */
+/** How long to cache which judges support previews, because the app shows many offers at once. */
 const JUDGES_CACHE_MS = 10_000;
 const judgesCache = memoizedByKey<Awaited<ReturnType<typeof judgesKnowing>>>(1);
 
@@ -56,7 +60,7 @@ async function offerPreview(member: Member, query: RequestOf<'offer.preview'>): 
   return { preview, described: isOwn(member, offer.buyer) ? described : null, isChecked: isMajority, judges: { outdated, silent } };
 }
 
-/** @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */
+/** Returns the preview's level and hash from an offer's description. @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */
 function requireClaim(words: string): PreviewClaim {
   const claim = claimIn(words);
   if (claim === null)
@@ -73,7 +77,7 @@ function requireClaim(words: string): PreviewClaim {
   });
 }
 
-/** The buyer fetches the preview, and the owner computes it. */
+/** Returns an offer's preview. The buyer fetches it from the storage nodes, and the owner computes it from the dataset. */
 async function previewFor(participant: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
   const own = (account: Hex) => participant.pseudonyms.find(({ address }) => address === account);
   const buyer = own(offer.buyer);

@@ -1,5 +1,7 @@
 /**
- * Makes, sends, fetches and checks the previews of offers (docs/spec/previews.md).
+ * Makes, sends, fetches and checks the previews of offers (docs/spec/previews.md). A preview is a chart, and perhaps some rows, that a
+ * buyer sees before paying. The owner puts its level of detail and its hash (the *claim*) into the offer, and uploads it to the storage
+ * nodes, encrypted for the buyer. After delivery, the buyer recomputes the preview from the data.
  * Invariant: a buyer sees a preview only if it has the hash that the offer names.
  */
 
@@ -30,12 +32,12 @@ export function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
   return hexIdsIn(documents, previewSentDocument);
 }
 
-/** Returns the levels at which a preview of the dataset has left this home. */
+/** Returns the levels of detail at which this home has sent a preview of the dataset. */
 export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Promise<PreviewLevel[]> {
   return (await documents.load(previewSentDocument(datasetId)))?.levels ?? [];
 }
 
-/** Stores that a preview has left the home, if the offer's description `words` names one. */
+/** Records that a preview was sent, if the offer's description names one. */
 export async function savePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
   const claim = bindingClaimIn(words);
   const levels = await levelsSent(participant, datasetId);
@@ -53,7 +55,7 @@ export async function ownPreview(participant: LocalHome, datasetId: Hex, level: 
   return ownPreviews(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
 }
 
-/** Returns the preview that a part would have, but for its salt. */
+/** Returns the preview that a part (a cut of the dataset) would have, before that part exists. Only the salt will differ. */
 export function plannedPreview(participant: LocalHome, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
   return ownPreviews(participant, JSON.stringify([datasetId, cut, level]), async () =>
     (await participant.tables).cutPreview(datasetId, cut, level),
@@ -103,7 +105,10 @@ function nodesOutdated(numbers: readonly number[]): AppError {
   });
 }
 
-/** Encrypts an offer's preview for the buyer, and leaves it at the storage nodes. One node is enough, because the hash proves it. */
+/**
+ * Encrypts an offer's preview for the buyer, and uploads it to the storage nodes.
+ * One node is enough, because the buyer can verify the preview by its hash.
+ */
 export async function leavePreview(participant: TradingHome, work: SaleWork, request: TradeRequest, words: string): Promise<void> {
   const claim = bindingClaimIn(words);
   if (claim === null) return;
@@ -148,7 +153,7 @@ async function fromNodes(participant: TradingHome, offer: TradeOffer, pseudonymI
       consequence: 'It is not shown, because nobody would check it after delivery.',
       remedy: 'Do not rely on any preview of this offer. If you need one, buy another offer.',
     });
-  // A node that does not answer may be the only one with the preview.
+  // Prefer a temporary error, because a node that does not answer may be the only one with the preview.
   const transient = failures.find(({ code }) => transientErrors.includes(code));
   if (transient !== undefined) throw transient;
   throw new AppError('PREVIEW_MISSING', {

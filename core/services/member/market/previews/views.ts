@@ -1,4 +1,8 @@
-/** Converts previews to the form that people read, and joins several of them. */
+/**
+ * Prepares previews for display. A preview is the summary of a dataset that a buyer sees before paying.
+ * It divides the rows into *runs*, each with its lowest, mean and highest value, and may include sample rows.
+ * This file formats the stored values, and merges several previews to show what they reveal together.
+ */
 import { assert } from '../../../../base/assert.ts';
 import { cellText } from '../../../../dataset/table/csv.ts';
 import { decimalText } from '../../../../dataset/table/facts.ts';
@@ -42,6 +46,7 @@ export function ownPreviewView(text: string): PreviewView {
   return describePreview(preview);
 }
 
+/** A preview with the origin of each column, by which the columns of different previews are matched. */
 export interface PlacedPreview {
   readonly preview: PreviewView;
   /** The title that each column has in the imported file. Null for the time column. */

@@ -1,4 +1,7 @@
-/** Lists earlier requests, which buyers use as templates, and the prices that were paid for them. */
+/**
+ * Helps a buyer write a new request for data. It lists the requests that members have published before, which can serve as templates, and
+ * gives the range of prices that were paid for similar conditions. Both come from the local index of the chain.
+ */
 
 import { tryParseJson } from '../../../../base/json.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
@@ -17,7 +20,10 @@ type PastRequests = ResponseOf<'market.requests'>;
 const PRICED_REQUESTS = 200;
 const latest = memoized<PastRequests>();
 
-/** A request whose words do not match its hash counts in `total`, but its page leaves it out. */
+/**
+ * Returns one page of earlier requests.
+ * A request whose description does not match its recorded hash is left out of the page, but still counts in `total`.
+ */
 export async function pastRequests(participant: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
   const { index } = participant;
   const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parseUnchecked(words)));
@@ -37,7 +43,7 @@ function parseUnchecked(words: string): Requirement | null {
 }
 
 export async function pastPrices(participant: ReadingHome, words: Requirement): Promise<ResponseOf<'market.prices'>> {
-  // This read makes the index catch up, which updates the revisions.
+  // This read brings the index up to date, and with it the change counters on which the cache below depends.
   await participant.trade.blockSeconds();
   const { items } = await latest(participant, [revisionsOf(participant).all], () => pastRequests(participant, { limit: PRICED_REQUESTS }));
   const prices = similarPrices(words, items).map(String);

@@ -1,4 +1,8 @@
-/** Reads the requests of all buyers from the index of the chain, and checks the words of each request against its hash. */
+/**
+ * Reads any buyer's published request from the local index of the chain.
+ * A request has a JSON description of its conditions (`words`), and a hash of those conditions, to which proofs refer.
+ * The buyer supplies both, so this file checks that they match before it returns the decoded conditions (the `Requirement`).
+ */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -36,7 +40,10 @@ export async function requirePublishedRequest(participant: ReadingHome, requestI
   throw new AppError('REQUIREMENT_CONTRADICTS_CHAIN', { what, consequence, remedy }, { data: { requestId } });
 }
 
-/** Like {@link requirePublishedRequest}, for data that has arrived. A restored network may have lost its request. */
+/**
+ * Like {@link requirePublishedRequest}, but for a purchase whose data has arrived.
+ * Falls back to the buyer's own record, because a network that was restored from a backup may have lost the request.
+ */
 export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<RequestWithWords> {
   return requirePublishedRequest(participant, requestId).catch(async (error: unknown) => {
     const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId)) : undefined;
@@ -45,7 +52,10 @@ export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Pro
   });
 }
 
-/** Looks in the current index, the stored index, the copies of earlier releases, and while offline in the buyer's own records. */
+/**
+ * Finds a request.
+ * It tries the current index, the stored index, the copies that earlier releases saved, and, while offline, the buyer's own records.
+ */
 async function publishedRequest(participant: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
   const { trade } = participant;
   let outage: AppError | undefined;
@@ -70,7 +80,10 @@ async function publishedRequest(participant: ReadingHome, requestId: Hex): Promi
   throw new AppError('REQUIREMENT_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: requestId } });
 }
 
-/** A home that was restored from a backup has no index. Its buyer must still be able to save bought data offline. */
+/**
+ * Reads a request from the buyer's own record.
+ * A home that was restored from a backup has no index, but must still be able to save bought data offline.
+ */
 async function ownRequest(participant: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
   const work = await participant.documents.load(requestDocument(requestId));
   if (work?.state !== 'published') return null;
@@ -97,11 +110,11 @@ export function marketOfRequest({ network: { markets, chain } }: LocalHome, { re
   return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
 }
 
-/** The results of the latest checks, by hash and words. One check takes some milliseconds. */
+/** Caches the latest results by hash and description, because one check takes some milliseconds. */
 const checked = new Map<string, Requirement | null>();
 const CHECKED_MAX = 5000;
 
-/** Returns the conditions of a request, or null if its words do not match its hash. */
+/** Returns the conditions of a request, or null if its description does not match its hash. */
 export async function checkedWords({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
   const key = `${requirementHash} ${words}`;
   const known = checked.get(key);
@@ -112,13 +125,16 @@ export async function checkedWords({ requirementHash, words }: PublishedRequest)
   return requirement;
 }
 
-/** A request with the result of {@link checkedWords}. */
+/** A request with the result of {@link verifiedRequirement}. */
 export interface CheckedRequest {
   readonly request: TradeRequest;
   readonly requirement: Requirement | null;
 }
 
-/** Checks the words of all open requests. The index stores the results, which saves the next start of the program that work. */
+/**
+ * Checks the descriptions of the given open requests.
+ * The index stores the results, so the next start of the program need not repeat the work.
+ */
 export async function checkedOpen({ index }: ReadingHome, open: readonly IndexedRequest[]): Promise<CheckedRequest[]> {
   if (open.length === 0) return [];
   const hash = await loadPoseidon();

@@ -1,4 +1,7 @@
-/** Reads the copies of requests that earlier releases saved for use offline. A copy is removed once the chain's index has its request. */
+/**
+ * Supports homes that were used with an earlier release. Those releases saved copies of buyers' requests for offline use, which the local
+ * index of the chain now provides. The copies are still read as a fallback, and each is removed once the index has its request.
+ */
 
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';

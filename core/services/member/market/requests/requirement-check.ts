@@ -1,4 +1,7 @@
-/** Checks that some data could meet the conditions of a request or a listing. */
+/**
+ * Checks that the conditions of a request or a listing (its requirement) are not contradictory, by trying to construct example data that
+ * meets them. Publishing a request needs a proof with such an example, so this check reports the problem before any proving starts.
+ */
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';

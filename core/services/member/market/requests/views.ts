@@ -1,4 +1,7 @@
-/** Reads published requests for lists, and builds their views. */
+/**
+ * Builds what the app and the command line show about a buyer's published request for data: its conditions (the requirement), its price and
+ * deadline, and its number of offers. These functions work for any member's request, and also offline.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { RequirementView } from '../../../../operations/requests.ts';
@@ -9,7 +12,7 @@ import { orStoredIndex } from '../../home/stored-index.ts';
 import { isOwn, type Member, secondsView, whileOnline } from '../../work/member.ts';
 import { type CheckedRequest, type RequestWithWords, requirePublishedRequest } from './published-requests.ts';
 
-/** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
+/** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */
 export async function loadPublishedRequest({ participant }: Member, requestId: Hex): Promise<RequestWithWords | undefined> {
   try {
     return await requirePublishedRequest(participant, requestId);

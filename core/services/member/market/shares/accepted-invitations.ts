@@ -1,4 +1,8 @@
-/** Stores the invitations that a partner has accepted. Its orders and subscriptions use them to prove that they may ask for a share. */
+/**
+ * Stores the invitations to shares that this member has accepted. A share is a dataset or feed that an owner gives to a chosen partner, and
+ * this is the partner's side. When the partner orders or subscribes, it proves with the invitation's key that it was invited. The record
+ * also caches what the owner's listing last said: whom the owner has confirmed, and who can read the data.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -25,18 +29,18 @@ const invitationRecordSchema = z.strictObject({
   pseudonymIndex: z.int().min(0),
   viaDelegate: z.boolean(),
   destination: z.strictObject({ path: z.string().optional(), ...destinationFields }),
-  /** The id of the order or the subscription. */
+  /** The id of the order or subscription that fetches the data. Null until it has been created. */
   askedWith: hexOfLength(32).nullable(),
   /** The file to which the dataset was written. */
   savedAs: z.string().nullable(),
   isEnded: z.boolean(),
   /** Whether the listing named this partner as confirmed when it was last read. */
   isConfirmed: z.boolean().exactOptional(),
-  /** Whether it named somebody else. */
+  /** Whether the listing named somebody else as the confirmed partner. */
   hasOtherPartner: z.boolean().exactOptional(),
-  /** Who else could read a sealed share, by that listing. Missing until the listing has been read. */
+  /** Who else can read a sealed (end-to-end encrypted) share, according to the listing. Missing until the listing has been read. */
   audience: z.enum(audiences).exactOptional(),
-  /** The highest version of a sealed listing that was read. The storage nodes could show a lower one later. */
+  /** The highest version of a sealed listing that was read. It is stored because the storage nodes could later serve an older version. */
   listingVersion: z.int().exactOptional(),
 });
 export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
@@ -54,17 +58,21 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
   return hasOtherPartner ? 'other' : 'none';
 }
 
+/** Whether the owner has confirmed this partner only by the name for which the authorities vouch, and not by its code. */
 export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => audience === 'vouched' && !isEnded;
 
 /** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
 export async function readersOf(participant: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
   if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
-  // The storage nodes can hide the version that names a feed's further partners.
+  // For a feed, never promise that there are only two readers, because the storage nodes could hide a version that names further partners.
   const shown = audience === 'two' && share.kind === 'feed' ? 'several' : audience;
   return sealedReaders(shown, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
 }
 
-/** Each machine of a fleet looks up its invitation. The list of records stays the same until one of them changes. */
+/**
+ * Caches the records by order or subscription id, because every machine of a fleet looks up its invitation.
+ * The key is the array of records, which stays the same until a record changes.
+ */
 const indexes = new WeakMap<readonly InvitationRecord[], Map<Hex | null, InvitationRecord[]>>();
 
 async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
@@ -76,7 +84,10 @@ async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRec
 
 const listingSets = new WeakMap<readonly InvitationRecord[], ReadonlySet<Hex>>();
 
-/** Returns the listings of all stored invitations. Each customer of a fleet asks in every round, so the result is cached. */
+/**
+ * Returns the listing ids of all stored invitations.
+ * The result is cached, because a maker's program needs it for each customer in every polling round.
+ */
 export async function acceptedListings(participant: LocalHome): Promise<ReadonlySet<Hex>> {
   const records = await participant.records(invitationDocument);
   const listings = listingSets.get(records) ?? new Set(records.map(({ share }) => share.listingId));
@@ -84,18 +95,24 @@ export async function acceptedListings(participant: LocalHome): Promise<Readonly
   return listings;
 }
 
-/** Returns undefined unless an invitation has made this order or subscription. */
+/**
+ * Returns whom the owner has confirmed for the share behind this order or subscription. Returns undefined if no invitation has created it.
+ */
 export async function confirmationFor(participant: LocalHome, id: Hex): Promise<Confirmation | undefined> {
   const record = await recordFor(participant, id);
   return record && confirmationOf(record);
 }
 
-/** Returns null unless a stored invitation has made this order or subscription. */
+/** Returns who can read the share behind this order or subscription. Returns null if no stored invitation has created it. */
 export async function readersFor(participant: LocalHome, id: Hex, { partnersOnly, price }: Listing): Promise<ShareReadersView | null> {
   const record = partnersOnly ? await recordFor(participant, id) : undefined;
   return record === undefined ? null : readersOf(participant, record, price);
 }
 
+/**
+ * Returns the proof of invitation that a request for a shared listing must carry, or undefined if the listing is not a share or the home
+ * has no invitation to it.
+ */
 export async function claimFor(participant: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {
   if (!listing.partnersOnly) return undefined;
   const share = (await invitationRecords(participant)).find((record) => record.share.listingId === listing.listingId)?.share;

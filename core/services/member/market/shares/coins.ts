@@ -1,4 +1,8 @@
-/** Checks and advances the coins that a share needs. Even free data costs a minimum price and a deposit (docs/spec/shares.md#coins). */
+/**
+ * Makes sure that a share (data that an owner gives to a chosen partner) has the coins that it needs.
+ * Each delivery is a trade on the market, so even free data costs the partner a tiny minimum price, and the owner a deposit.
+ * This file explains which side lacks coins, and lets the owner send a partner the minimum price in advance (docs/spec/shares.md#coins).
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
@@ -40,7 +44,10 @@ export async function shortageOf(
   return { what, remedy: say`The network usually sends it within minutes. If not, ask the operator to send 0.01 coins to that account.` };
 }
 
-/** Runs before the offers for a partner. @throws AppError `CHAIN_INSUFFICIENT_FUNDS` if the owner cannot pay for an offer */
+/**
+ * Checks the owner's coins, and advances the price of a free share. Call this before making offers to a partner.
+ * @throws AppError `CHAIN_INSUFFICIENT_FUNDS` if the owner cannot pay for an offer
+ */
 export async function fundShare(participant: Participant, listing: StoredListing, buyer: Hex, price: string): Promise<void> {
   const { address } = participant.keysOf(listing.pseudonymIndex).account;
   const shortage = await shortageOf(participant, 'owner', address, price);
@@ -51,16 +58,19 @@ export async function fundShare(participant: Participant, listing: StoredListing
   if (price === '0') await advancePrice(participant, listing, buyer);
 }
 
-/** The owner advances the least price to a partner without coins, and gets it back. An owner that cannot afford this offers anyway. */
+/**
+ * Sends the minimum price to a partner who lacks it. The owner gets it back when the partner pays.
+ * Does nothing if the owner cannot afford it, and the offer is then made anyway.
+ */
 async function advancePrice(participant: Participant, listing: StoredListing, buyer: Hex): Promise<void> {
   const { account } = participant.keysOf(listing.pseudonymIndex);
   const least = chainPrice(0n);
-  // Other offers may wait for the same coins.
+  // The partner needs enough for the maximum number of open offers, because other offers may be waiting for the same coins.
   if ((await participant.coins(buyer)) >= least * BigInt(ownerLimits.open)) return;
   const value = newestListing(listing).feed === null ? least : COVERED_PERIODS * least;
   const coins = await participant.coins(account.address);
   if (coins + (await participant.credit(account.address)) < value + depositOf({ price: least })) return;
-  // Earlier advances have come back as a balance on the market.
+  // Withdraw first if necessary, because earlier advances have come back as a balance on the market.
   if (coins < value) await participant.withdraw(account, account.address);
   await participant.outbox.performAgain(`cover-${buyer.slice(2)}`, account, { method: 'transfer', to: buyer, value });
 }

@@ -1,6 +1,8 @@
 /**
- * Describes the state of a share's delivery, for its owner and for its partner (docs/spec/shares.md#the-delivery).
- * Invariant: only a paid delivery makes it `working`, and for a feed only a recent one. The first rule that applies wins.
+ * Tells both sides of a share whether its data is arriving, and if not, why and what to do. A share is a dataset or feed that an owner
+ * gives to a chosen partner. `ownerDelivery` and `partnerDelivery` test the possible causes in order, and the first that applies wins
+ * (docs/spec/shares.md#the-delivery).
+ * Invariant: the state is `working` only after a paid delivery, and for a feed only after a recent one.
  */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
@@ -32,14 +34,14 @@ export const refunded = failed(
   say`Ask the owner to share the data again.`,
 );
 
-/** For a partner whose subscription has ended by itself. */
+/** Returns the final state for a partner whose subscription has ended without being stopped. */
 export function endOfFeed({ isOwnerRevoked, hasLastPeriod }: { isOwnerRevoked: boolean; hasLastPeriod: boolean }): ShareDeliveryView {
   if (hasLastPeriod) return allDelivered;
   if (isOwnerRevoked) return failed(say`The owner of this feed is not a member any more. No deliveries follow.`);
   return failed(say`The time of this share is over, and its last period has not arrived.`, say`To ask again, accept the invitation again.`);
 }
 
-/** Balances are read only if they can explain a delay. */
+/** Say whether either side lacks coins. These are functions so that balances are read only if they could explain a delay. */
 interface Shortages {
   owner(): Promise<Shortage | null>;
   partner(): Promise<Shortage | null>;
@@ -76,7 +78,8 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
 
   const own = offer === null ? await shortages.owner() : null;
   if (own !== null) return lacking('owner-coins', own);
-  // The price of a free share is advanced with the offer.
+  // For a free share, the partner's coins matter only once an offer is open, because the owner sends it the minimum price together with the
+  // offer.
   const partners = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
   if (partners !== null) return lacking('partner-coins', partners);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
@@ -101,12 +104,12 @@ export interface PartnerFacts {
   readonly offer: 'open' | 'sold' | null;
   /** The health of a feed's subscription. */
   readonly health: Finding | null;
-  /** Why the order of a dataset cannot go on. */
+  /** Why the order of a dataset is blocked. */
   readonly refusal: LocalizedText | null;
   readonly obstacle: ErrorView | null;
 }
 
-/** With these causes, a subscription's health lacks evidence from the network. */
+/** The causes with which a subscription's health only says that the network has not answered. */
 const unreached: readonly string[] = ['offline', 'unknown'];
 
 export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
@@ -123,7 +126,7 @@ export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages)
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
   if (refusal !== null) return failed(refusal);
 
-  // An owner with version 0.3.0 announces no confirmation, so its absence proves nothing.
+  // Say only that nothing has arrived. An owner with version 0.3.0 does not announce confirmations, so it may have confirmed anyway.
   if (!facts.isConfirmed) return delivery('waiting', 'confirmation', say`No confirmation from the owner has arrived.`);
   if (health !== null && unreached.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
   if (health !== null && health.cause !== 'waiting')

@@ -1,4 +1,7 @@
-/** Checks that an invitation, and its admission, belong to the home's network. */
+/**
+ * Checks that an invitation to a share or a fleet belongs to the same network as this home. An invitation carries a copy of its network's
+ * file. It may also carry an *admission*, with which one of the network's authorities approves the invitee's membership in advance.
+ */
 import { say } from '../../../../base/sentence.ts';
 import type { InvitationExtras } from '../../../../sharing/admission.ts';
 import { panelOf } from '../../../../sharing/authorities/panel.ts';
@@ -15,7 +18,7 @@ export function requireAdmissionFits({ network }: LocalHome, { admission }: Invi
   );
 }
 
-/** `text` is the network file in an invitation. */
+/** Throws unless `text`, the network file in an invitation, describes this home's network. */
 export function requireSameNetwork({ network: own }: LocalHome, text: string): void {
   const { network } = readNetworkFile(text);
   if (network.chain.chainId === own.chain.chainId && network.contracts.entityRegistry === own.contracts.entityRegistry) return;

@@ -1,4 +1,7 @@
-/** Finds a share by what the user has typed, for its owner and for its partner. */
+/**
+ * Finds a share (data that an owner gives to a chosen partner) by the name or id that the user has typed.
+ * The operations of both the owner and the partner use this lookup, and the error helper next to it.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -8,7 +11,10 @@ export function shareError(code: ErrorCode, what: Sentence, remedy = say`Correct
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }
 
-/** Finds a share by its label, or by the beginning of its id. A running share goes before ended ones. @throws AppError `SHARE_UNKNOWN` */
+/**
+ * Finds a share by its label, or by the beginning of its id. A running share takes precedence over ended ones.
+ * @throws AppError `SHARE_UNKNOWN`
+ */
 export function findShare<Item>(
   all: readonly Item[],
   typed: string,

@@ -1,4 +1,8 @@
-/** The conditions of a sealed share are on the chain. All but the least one need the owner's consent. */
+/**
+ * Warns an owner before a sealed share reveals something about its data.
+ * The data of such a share is end-to-end encrypted, but the conditions that are proved about it are on the chain, where every member can
+ * read them. The default condition says only that the data has at least one timestamp. Any other condition needs the owner's consent.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { titleList } from '../../../../dataset/table/cut-plan.ts';
@@ -7,7 +11,10 @@ import { shareError } from './lookup.ts';
 
 const isLeast = ({ kind, claims }: RequirementSlot) => kind === 'time' && isDeepStrictEqual(claims, [{ fact: 'values', atLeast: '1' }]);
 
-/** Says which conditions would show more than that a time exists. Returns null if there are none beyond those of `before`. */
+/**
+ * Returns a warning that names the columns with conditions beyond the default.
+ * Returns null if there are none, apart from those that `before` already has.
+ */
 export function newPublicConditions({ slots }: Requirement, before?: Requirement): Sentence | null {
   const added = slots.filter((slot) => !isLeast(slot) && !before?.slots.some((known) => isDeepStrictEqual(known, slot)));
   if (added.length === 0) return null;

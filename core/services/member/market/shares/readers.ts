@@ -1,4 +1,8 @@
-/** Says who can read a share, in the same words for the dialog, the command and the pages of both sides. */
+/**
+ * Provides the sentences that tell a user who can read a share, which is data that an owner gives to a chosen partner. The network's
+ * operator can read an unsealed share. A sealed share is end-to-end encrypted, and its promise depends on how the owner confirmed the
+ * partner: by a code, or by a name for which the authorities vouch. The app and the command line use the same sentences.
+ */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { ShareReadersView } from '../../../../operations/shares.ts';
 import type { InvitedShare } from '../../../../sharing/listings/invitation.ts';
@@ -12,16 +16,17 @@ export function unsealedReaders(price: string): ShareReadersView {
   return { level: 'operator', text };
 }
 
-/** Who can read a share according to its invitation. Anybody can edit that file, so this promises no seal. */
+/** Describes the readers from the invitation alone. Anybody can edit that file, so the text does not promise that the share is sealed. */
 export function claimedReaders({ sealed, price }: Pick<InvitedShare, 'sealed' | 'price'>): ShareReadersView {
   if (!sealed) return unsealedReaders(price);
   return { level: 'unconfirmed', text: say`The invitation says that this share is sealed. Vouchsafe checks that before it asks for data.` };
 }
 
-/** `other` names the other side. */
+/** Describes the readers of a sealed share to one `side`. `other` is the name of the other side. */
 export function sealedReaders(audience: Audience, side: 'owner' | 'partner', other: LocalizedText): ShareReadersView {
   switch (audience) {
-    // A partner cannot know whether the true owner has confirmed it, or somebody who has replaced the invitation.
+    // The partner's text has a caveat, because a partner cannot know whether it was confirmed by the true owner, or by somebody who
+    // replaced the invitation.
     case 'two': {
       const text =
         side === 'owner'

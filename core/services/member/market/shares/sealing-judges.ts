@@ -1,4 +1,8 @@
-/** Checks that a market's judges know the rule for sealed sales (docs/spec/sealed-shares.md, "The judges"). */
+/**
+ * Checks that the network is new enough for sealed (end-to-end encrypted) shares.
+ * If a buyer does not confirm a sale, the network's judges normally decrypt the data and check it.
+ * They cannot read sealed data, so they must support a special rule for such sales (docs/spec/sealed-shares.md, "The judges").
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -7,7 +11,8 @@ import type { TradingHome } from '../../home/ports.ts';
 import { judgesKnowing } from '../rule-support.ts';
 
 /**
- * An offer needs a majority `now`. A new share needs one only `eventually`, so silent judges do not prevent it.
+ * Throws unless a majority of the judges supports sealed sales. An offer needs that majority `now`.
+ * A new share needs it only `eventually`, so judges that do not answer do not prevent it.
  * @throws AppError `SHARE_NEEDS_UPDATE`, `JUDGES_CANNOT_CHECK`
  */
 export async function requireSealingJudges(participant: TradingHome, market: Hex, when: 'now' | 'eventually'): Promise<void> {

@@ -1,4 +1,8 @@
-/** Creates a delegate in two steps, which may run in different processes. Both are safe to repeat. */
+/**
+ * Creates a delegate: a separate home that trades unattended for a member, with one pseudonym and without the recovery phrase.
+ * First `grantDelegate` runs in the member's home, and returns a *grant* with the delegate's secret seed.
+ * Then `createDelegateHome` builds the new home from that grant. The two steps may run in different processes, and both are safe to repeat.
+ */
 import type { Member } from '../../work/member.ts';
 import { type DelegateGrant, grantOf } from './grant.ts';
 import { type NewDelegate, reserveDelegate, startDelegate, withMutex } from './maintenance.ts';

@@ -1,4 +1,8 @@
-/** Handles the operations on a member's delegates, and runs the background work of both sides (docs/spec/delegates.md). */
+/**
+ * Handles the operations on a member's delegates, and runs their background work. A delegate is a separate home that trades unattended for
+ * the member, with one pseudonym and a limited *working balance* of coins. The member's home renews each delegate's enrolment and tops up
+ * its coins. A delegate's own home watches its enrolment and pays out its earnings (docs/spec/delegates.md).
+ */
 import { most } from '../../../../adapters/chain/fees.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -31,7 +35,7 @@ const POLL_MS = 60_000;
 /** The least time between two payments of earnings. */
 const PASS_ON_MS = 60 * 60_000;
 
-/** Does nothing if a task with this name exists. `title` heads the notice of a failure. */
+/** Starts a background task, unless one with this name exists. `title` is the title of the notice that reports a failure. */
 type StartTask = (name: string, title: Sentence, run: () => Promise<NextRun>) => void;
 
 export function openDelegates(member: Member): Feature<'delegate.'> {
@@ -101,7 +105,7 @@ async function supervise(member: Member, startTask: StartTask): Promise<NextRun>
       return POLL_MS;
     });
 
-  // An authority revokes only those of a member's pseudonyms that it knows.
+  // Report the delegates, because an authority that revokes a member can revoke only the pseudonyms that it knows.
   const count = (records.findLast(({ state }) => state === 'working')?.number ?? -1) + 1;
   if (count > 0) await pkg.report(await membership.ownApplication(), count, delegateKeys, clock.nowMs(), reportedDelegatesDocument);
   return POLL_MS;
@@ -111,7 +115,7 @@ async function supervise(member: Member, startTask: StartTask): Promise<NextRun>
 async function maintainDelegate({ participant, closing: signal, changed }: Member, record: DelegateRecord): Promise<void> {
   if (record.state === 'starting') return;
   const entity = await participant.chain.entity(record.address);
-  // An enrolment that was on its way can become final after the end.
+  // Also end an `ended` delegate again if it is not revoked, because a pending enrolment can become final after the end.
   if (record.state === 'ending' || (record.state === 'ended' && entity?.revoked === false))
     return endDelegate(participant, record, signal).finally(() => changed('delegates'));
   if (record.state === 'ended') return;
@@ -151,7 +155,7 @@ async function delegateView(participant: Participant, record: DelegateRecord, ta
   const isStarved = state === 'working' && left === 0n && balance !== null && 2n * balance < BigInt(workingBalance);
   const isRevoked = state === 'working' && entity?.revoked === true;
   const failure = task?.blockingError;
-  // Screens and commands report an unreachable chain by themselves.
+  // Omit this error, because the app and the commands already report an unreachable chain.
   const shown = failure?.code === 'CHAIN_UNREACHABLE' ? null : failure;
   return {
     number,

@@ -1,6 +1,7 @@
 /**
- * Ends a delegate from its member's home, which derives the delegate's keys. The delegate's computer is not needed.
- * Each step reads the chain first, so the whole is safe to repeat.
+ * Shuts down a delegate, a separate home that trades unattended for a member. This revokes the delegate's pseudonym, ends its trades, and
+ * returns its coins. It runs in the member's home, which can derive the delegate's keys, so it works even if the delegate's computer is
+ * lost or stolen. Each step reads the chain first, so the whole procedure is safe to repeat.
  */
 
 import { isAppError } from '../../../../base/app-error.ts';
@@ -12,7 +13,7 @@ import { topUpsOf } from './maintenance.ts';
 import { feeReserve } from './payments.ts';
 import { type DelegateRecord, saveDelegate } from './records.ts';
 
-/** While trades are running, the delegate keeps the fees of this many payments. It needs them to settle and to withdraw. */
+/** While trades are running, the delegate keeps enough coins for this many transaction fees. It needs them to settle and to withdraw. */
 const LATER_FEES = 50n;
 
 /** Revokes the delegate, ends its trades and returns its coins. The delegate stays `ending` while one of its trades is running. */
@@ -20,7 +21,8 @@ export async function endDelegate(participant: Participant, known: DelegateRecor
   const { documents } = participant;
   const record = known.state === 'ending' ? known : await saveDelegate(documents, { ...known, state: 'ending' });
   const { account } = participant.delegateKeys(record.number);
-  // No step waits for another's success. The coins must come back while the PKG is away, and a thief can block the delegate's nonces.
+  // Run each step even if an earlier one fails.
+  // The coins must come back while the authorities are unreachable, and a thief with the delegate's keys can block its transactions.
   const failures: unknown[] = [];
   const attempt = (step: () => Promise<unknown>) =>
     step().catch((error: unknown) => {
@@ -32,7 +34,7 @@ export async function endDelegate(participant: Participant, known: DelegateRecor
   await attempt(() => topUpsOf(participant, record.number).settle(participant.keysOf(record.pseudonymIndex).account, signal));
   await attempt(() => endTrades(participant, account, signal));
 
-  // Count before the withdrawal, because a trade that ends later leaves a balance.
+  // Check for running trades before the withdrawal, because a trade that ends after it leaves a new balance to withdraw.
   const isTrading = (await runningOffers(participant, account)).length > 0;
   await attempt(async () => {
     if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, record.payout);
@@ -69,7 +71,7 @@ async function endTrades(participant: TradingHome, account: ChainAccount, signal
   if (participant.network.markets.length === 0) return;
   const now = await trade.timeSeconds();
   const ignoreRejection = (error: unknown) => {
-    // The other party or the deadline came first. The next round reads the new state.
+    // A rejection means that the other party or the deadline came first. The next round reads the new state.
     if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
   };
 

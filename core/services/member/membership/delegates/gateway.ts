@@ -1,4 +1,8 @@
-/** Creates a delegate whose home moves to another computer. The app and the command line share these steps. */
+/**
+ * Sets up a home for a gateway, an unattended computer that trades for a member.
+ * That home is a *delegate*: it has one pseudonym and some coins, but not the member's recovery phrase.
+ * It is created in a local folder, which the user then moves to the gateway. The app and the command line share these steps.
+ */
 import { HomeStore } from '../../../../adapters/home/home-store.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -8,13 +12,15 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import type { Call } from '../../work/member.ts';
 import { createDelegateHome, type DelegateGrant } from './grant.ts';
 
-/** No operation returns a delegate's keys, so the caller reads them from the member's home. */
+/**
+ * Access to the member's program. No operation returns a delegate's secret keys, so `grantOf` reads them directly from the member's home.
+ */
 interface MemberAccess {
   readonly call: Call;
   grantOf(number: number): Promise<DelegateGrant>;
 }
 
-/** The home is made before the enrolment and the payment, so a wrong folder costs nothing. Safe to repeat. */
+/** Reserves a delegate, creates its home, and then enrols and funds it. In this order, a wrong folder costs nothing. Safe to repeat. */
 export async function createGateway(
   member: MemberAccess,
   wanted: RequestOf<'delegate.add'>,
@@ -22,7 +28,7 @@ export async function createGateway(
 ): Promise<DelegateView> {
   const reserved = await member.call('delegate.add', wanted);
   const { number, name, state, workingBalance, payout } = reserved;
-  // Two homes with one delegate's keys would take each other's nonces.
+  // Refuse a second home for a running delegate, because two homes with the same keys would use the same transaction nonces.
   const isElsewhere = state !== 'starting' && !(await HomeStore.exists(place.home));
   if (isElsewhere || workingBalance !== wanted.workingBalance || payout !== (wanted.payout ?? payout))
     throw new AppError('ARGUMENT_INVALID', {

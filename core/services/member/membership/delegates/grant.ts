@@ -1,4 +1,8 @@
-/** Hands a delegate its keys, and makes its home. This file loads none of the modules for the chain. */
+/**
+ * Passes a delegate its identity. A delegate is a separate home that trades unattended for a member, with one pseudonym and without the
+ * recovery phrase. The member's home builds a *grant* with the delegate's seed and settings, and the delegate's home is created from that
+ * grant. This file loads none of the modules for the chain.
+ */
 import { z } from 'zod';
 import { homeDocuments } from '../../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../../adapters/home/home-store.ts';
@@ -22,13 +26,17 @@ export const delegateGrantSchema = delegationSchema.extend({
 });
 export type DelegateGrant = z.infer<typeof delegateGrantSchema>;
 
-/** Returns the grant of a delegate that the member's home lists. The home must be open, which has checked its network file. */
+/**
+ * Builds the grant for one of the member's delegates.
+ * The member's home must be open, because opening it verifies the network file that the grant passes on.
+ */
 export async function grantOf({ home, documents }: { home: string; documents: Documents }, number: number): Promise<DelegateGrant> {
   const identity = await documents.load(identityDocument);
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
   const { name, address, payout, workingBalance, pseudonymIndex } = await requireDelegate(documents, number);
-  // The chain links the delegate to this pseudonym anyway. A thief must not learn the member's other pseudonyms.
+  // The predecessors are the earlier delegates and the funding pseudonym, which the chain links to the delegate anyway.
+  // The member's other pseudonyms are left out, so that a thief cannot learn them.
   const funder = identity.pseudonyms.filter(({ index }) => index === pseudonymIndex);
   const earlier = (await delegatesIn(documents)).filter((record) => record.number < number);
   const predecessors = [...funder, ...earlier].map((account) => account.address);

@@ -1,6 +1,9 @@
 /**
- * What a member's home does for a delegate: it reserves, enrols, funds and renews it (docs/spec/delegates.md).
- * Invariant: nothing that a delegate does can raise `topUpsMax`. Not even purchases do, because a thief can buy from an accomplice.
+ * Creates, enrols, funds and renews a member's delegates (docs/spec/delegates.md).
+ * A delegate is a second home that trades for the member on an unattended computer, with one pseudonym and without the recovery phrase.
+ * This code runs in the member's own home, and tops up each delegate to a chosen amount of coins, its working balance.
+ * Invariant: nothing that a delegate does can raise `topUpsMax`, the limit on the sum of its top-ups.
+ * Not even its purchases raise the limit, because a thief who controls the delegate could buy from an accomplice.
  */
 
 import { least, most } from '../../../../adapters/chain/fees.ts';
@@ -18,7 +21,7 @@ import { renewalSeconds } from '../../home/renewal-time.ts';
 import { Payments } from './payments.ts';
 import { DELEGATE_GAP, type DelegateRecord, delegatesIn, findDelegates, saveDelegate } from './records.ts';
 
-/** Orders the changes to a home's delegates, and in a delegate's home its own payments. */
+/** Runs the changes to a home's delegates one at a time. In a delegate's own home, it does the same for the delegate's payments. */
 export const delegateMutex = createKeyedQueue<LocalHome>();
 
 /** All changes to a home's delegates run through this function, one at a time. @throws AppError `DELEGATE_CANNOT` */
@@ -43,14 +46,18 @@ export interface NewDelegate {
   readonly payout?: Hex | undefined;
 }
 
-/** Gives a new delegate its number, and sends nothing. Returns the delegate of this name if it has not been ended. */
+/**
+ * Stores the record of a new delegate under the next free number, without sending a transaction.
+ * If a delegate of this name is already starting or working, returns that delegate instead.
+ */
 export async function reserveDelegate(participant: Participant, wanted: NewDelegate): Promise<DelegateRecord> {
   const { documents } = participant;
   const isLive = ({ name, state }: DelegateRecord) => name === wanted.name && (state === 'starting' || state === 'working');
   const same = (await delegatesIn(documents)).find(isLive);
   if (same !== undefined) return same;
 
-  // A home from an old backup may not know the newest delegate. A new one must not get that delegate's keys.
+  // A home from an old backup may not know its newest delegate.
+  // Keys are derived from the delegate's number, so we search the chain first, to avoid using a number twice.
   const enrolled = await findDelegates(participant);
   const number = ((await delegatesIn(documents)).at(-1)?.number ?? -1) + 1;
   if (number > (enrolled.at(-1)?.record.number ?? -1) + DELEGATE_GAP)
@@ -73,6 +80,7 @@ export async function reserveDelegate(participant: Participant, wanted: NewDeleg
   });
 }
 
+/** Chooses the pseudonym that pays for a new delegate. Throws if no pseudonym is enrolled, or if the chosen one has too few coins. */
 async function funderFor(participant: Participant, { coins, pseudonymIndex }: NewDelegate) {
   const candidates = participant.pseudonyms.filter(({ index }) => index === (pseudonymIndex ?? index));
   const balances = await participant.balances(candidates.map(({ address }) => address));
@@ -111,7 +119,10 @@ export async function startDelegate(participant: Participant, record: DelegateRe
   return saveDelegate(participant.documents, { ...record, state: 'working' });
 }
 
-/** Fills the balance to `coins`, and allows top-ups of the same amount again. Call it only for a decision of the user. */
+/**
+ * Sets a delegate's working balance to `coins`, tops it up now, and allows later top-ups of another `coins` in total.
+ * This can raise `topUpsMax`, so call it only when the user asks for it.
+ */
 export async function changeWorkingBalance(
   participant: Participant,
   record: DelegateRecord,
@@ -140,7 +151,10 @@ export function delegateEnded(name: string): AppError {
   });
 }
 
-/** Fills the delegate's balance, as far as the limit allows. Returns false if the limit is used up. */
+/**
+ * Tops up a delegate to its working balance, as far as `topUpsMax` allows.
+ * With `if-low`, it pays only if less than half of that balance is left. Returns false if a top-up is needed but the limit is used up.
+ */
 export async function topUp(participant: Participant, record: DelegateRecord, when: 'always' | 'if-low', signal: AbortSignal) {
   const { account } = participant.keysOf(record.pseudonymIndex);
   const payments = topUpsOf(participant, record.number);
@@ -160,7 +174,10 @@ export async function topUp(participant: Participant, record: DelegateRecord, wh
   return true;
 }
 
-/** A delegate is renewed this much earlier than other pseudonyms, so that it is done before the delegate begins to warn. */
+/**
+ * A delegate's enrolment is renewed this much earlier than that of other pseudonyms, so the renewal happens before the delegate warns of
+ * its expiry.
+ */
 const EARLIER_SECONDS = 20 * 86_400;
 
 export async function renewIfDue(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<void> {
@@ -172,7 +189,10 @@ export async function renewIfDue(participant: Participant, record: DelegateRecor
   if (BigInt(await enrolDelegate(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
 }
 
-/** The member's pseudonym sends the enrolment, because only the delegate may use the delegate's nonces. Returns the new expiry. */
+/**
+ * Enrols a delegate or renews its enrolment, and returns the new expiry.
+ * The member's pseudonym sends the transaction, because only the delegate may use the nonces of the delegate's account.
+ */
 export async function enrolDelegate(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<number> {
   const { number, address, pseudonymIndex } = record;
   const { pkg, membership, chain, outbox } = participant;

@@ -1,4 +1,7 @@
-/** Pays what a delegate holds above its working balance to its member's payout address. It runs in the delegate's home. */
+/**
+ * Pays a delegate's surplus to the payout address that its member has chosen. A delegate is a second home that trades for a member on an
+ * unattended computer, and this code runs there. The delegate keeps only the amount that it needs for trading, its working balance.
+ */
 
 import { least, most } from '../../../../adapters/chain/fees.ts';
 import { assert } from '../../../../base/assert.ts';
@@ -48,13 +51,14 @@ async function paySurplus(participant: Participant, payments: Payments, weiMax: 
   assert(delegate !== undefined, 'only a delegate has a working balance of its own');
   const { account } = participant.keysOf(0);
   const reserve = await feeReserve(participant);
-  // An account gets the allowance only once, and its free shares need it.
+  // The delegate always keeps at least the allowance, a small amount that each account gets only once, because it needs those coins to
+  // share data for free.
   const floor = most(BigInt(delegate.workingBalance), ALLOWANCE_WEI) + reserve;
   const due = async () => least(weiMax, (await totalBalance(participant, account.address)) - floor);
   const wanted = await due();
   if (wanted <= FEES_IN_PAYMENT * reserve) return false;
 
-  // Only coins outside the markets can pay later fees, so they are refilled before a large payment.
+  // A balance on the markets cannot pay transaction fees, so we withdraw it to the account before a large payment.
   if ((await participant.coins(account.address)) < 2n * wanted && (await participant.credit(account.address)) > 0n)
     await participant.withdraw(account, account.address);
   const wei = await due();

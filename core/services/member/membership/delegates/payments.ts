@@ -1,6 +1,8 @@
 /**
- * A series of payments, such as the top-ups of one delegate, with their sum.
- * Invariant: each payment is stored before it is signed, and counted exactly once, also after a crash. Callers run one at a time.
+ * Sends a named series of payments, and tracks their sum across restarts. For example, a member uses one series to top up a delegate, the
+ * home that trades for it on an unattended computer. Payments go through the outbox, which stores and sends the member's transactions.
+ * Invariant: each payment is stored before it is signed, and counted exactly once, even after a crash.
+ * Callers must not use a series concurrently.
  */
 
 import { z } from 'zod';
@@ -15,9 +17,9 @@ import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 
 const seriesSchema = z.strictObject({
   version: z.literal(1),
-  /** `paying-COUNT` keeps the outbox from forgetting the step (see home/awaited-steps.ts). */
+  /** Either `settled` or `paying-COUNT`. The latter makes the outbox keep its entry for the pending payment (see home/awaited-steps.ts). */
   state: z.string(),
-  /** The number of payments that were begun. It names the step in the outbox. */
+  /** The number of payments that were begun. It is part of the name under which the outbox stores the latest payment. */
   count: z.int(),
   paid: weiText,
   pending: z.strictObject({ to: hexOfLength(20), wei: weiText }).nullable(),
@@ -48,7 +50,7 @@ export class Payments {
     return BigInt((await this.#load()).paid);
   }
 
-  /** Lowers the sum, after the chain has lost payments. */
+  /** Lowers the stored sum to at most `wei`. This is needed after the chain has lost payments. */
   async limitTo(wei: bigint): Promise<void> {
     const series = await this.#load();
     if (BigInt(series.paid) > wei) await this.#save({ ...series, paid: String(wei) });

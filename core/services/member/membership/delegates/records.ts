@@ -1,4 +1,8 @@
-/** A member's list of its delegates. It holds no secret, and a restore from the recovery phrase rebuilds it from the chain. */
+/**
+ * Stores a member's list of its delegates.
+ * A delegate is a second home that trades for the member on an unattended computer, and that the member tops up with coins.
+ * The list holds no secret. After a restore from the recovery phrase, it is rebuilt from the enrolments on the chain.
+ */
 
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
@@ -45,7 +49,7 @@ export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promis
 export const isFoundByRestore = ({ topUpsMax }: DelegateRecord) => topUpsMax === '0';
 
 export const predecessorsSchema = z.strictObject({ version: z.literal(1), addresses: z.array(hexOfLength(20)) });
-/** In a delegate's home: the pseudonym that pays for it, and its member's earlier delegates. */
+/** A document in a delegate's home. It lists the pseudonym that pays for the delegate, and the earlier delegates of the same member. */
 export const predecessorsDocument = singleDocument('predecessors', predecessorsSchema);
 
 export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
@@ -71,8 +75,8 @@ export async function saveDelegate(documents: Documents, record: DelegateRecord)
 }
 
 /**
- * Adds the delegates that the chain knows and the home does not. Returns all enrolled ones.
- * A found delegate gets no top-ups until the user asks for them, because it may be the reason for the restore.
+ * Searches the chain for the member's delegates, stores those that the home does not know, and returns all enrolled ones.
+ * A newly found delegate gets no top-ups until the user asks for them, because its theft may be the reason for the restore.
  */
 export async function findDelegates(participant: Participant): Promise<{ record: DelegateRecord; isKnown: boolean }[]> {
   const { documents, chain, pseudonyms } = participant;

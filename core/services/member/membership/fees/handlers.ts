@@ -1,4 +1,7 @@
-/** Handles the operations on fees. */
+/**
+ * Handles the operations that show and set a member's limit for transaction fees, and that estimate the fee for publishing.
+ * Only external chains charge fees.
+ */
 import { asking } from '../../../../adapters/chain/contract-events.ts';
 import { gasPrices, roundedUp } from '../../../../adapters/chain/fees.ts';
 import { feeLimitDocument, feeLimitOf } from '../../home/fee-limit.ts';

@@ -1,4 +1,8 @@
-/** Handles the operations on a member's membership, pseudonyms and coins. */
+/**
+ * Handles the `identity.*` operations, with which a user applies for membership, enrols and renews pseudonyms, and withdraws coins.
+ * Pseudonyms are the member's accounts on the chain.
+ * They can be enrolled once the network's authorities, which together form its key service (PKG), have approved the application.
+ */
 
 import { z } from 'zod';
 import type { AdmissionView, IdentityView } from '../../../../operations/identity.ts';
@@ -23,7 +27,11 @@ const statusDocument = singleDocument('identity-status', statusSchema);
 type Status = z.infer<typeof statusSchema>;
 const pending: Status = { version: 1, state: 'pending', reason: '' };
 
-/** While the network is down, a window gets the stored state. A command gets the chain's error, and asks the authorities by itself. */
+/**
+ * Describes the membership, with the balance and expiry of each pseudonym.
+ * While the network is down, the app's window gets the stored state, but a command gets the chain's error.
+ * For a command, the application's status is not refreshed here, because commands ask the authorities themselves.
+ */
 async function identityView(member: Member, { isCommand }: Caller): Promise<IdentityView> {
   const { participant } = member;
   const { applied, membership } = participant;
@@ -40,7 +48,8 @@ async function identityView(member: Member, { isCommand }: Caller): Promise<Iden
   const applying = status?.state ?? (participant.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applying;
 
-  // A newcomer's window must not wait for a silent chain, because it would show an old state meanwhile.
+  // For a user who is not enrolled yet, the window asks the chain only if the chain has answered recently.
+  // Otherwise the window would show an outdated state while it waits.
   const mayAskChain = !isEnrolled && (isCommand || (await participant.connection.recentView()).chain.state === 'working');
   const isOffline = !isCommand && participant.connection.view().chain.state === 'down';
   const coins = isOffline ? [] : await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
@@ -67,13 +76,19 @@ async function identityView(member: Member, { isCommand }: Caller): Promise<Iden
   };
 }
 
-/** A refused admission matters only until the operator has decided. */
+/**
+ * Returns why the authorities refused the admission, the advance approval that came with an invitation.
+ * The refusal is shown only while the application is pending.
+ */
 async function admissionProblemIn({ participant }: Member, state: IdentityView['state']): Promise<Pick<IdentityView, 'admissionProblem'>> {
   const refusal = state === 'pending' ? await admissionRefusal(participant.documents) : undefined;
   return refusal === undefined ? {} : { admissionProblem: viewOfError(refusal) };
 }
 
-/** Whether the chain knows the phrase's first pseudonym. An applicant does not wait for the first build of the index to learn that. */
+/**
+ * Whether the first pseudonym of the recovery phrase is enrolled on the chain.
+ * If the local index of the chain is not built yet, this does not wait for it.
+ */
 async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): Promise<boolean> {
   const { address } = keysOf(0).account;
   return index.status().checkedAtMs === null ? index.isEnrolled(address) : (await chain.entity(address)) !== null;

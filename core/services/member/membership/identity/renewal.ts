@@ -1,4 +1,7 @@
-/** Maintains a membership without the user: enrols the member after the approval, and renews the pseudonyms. */
+/**
+ * Maintains a membership in the background. It polls a pending application, and enrols the member's pseudonyms (its accounts on the chain)
+ * once the application is approved. Enrolments expire, so it also renews them in time, and notifies the user if that fails.
+ */
 
 import { aborted } from 'node:util';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -9,10 +12,10 @@ import type { NextRun } from '../../../scheduler/task.ts';
 import { aboutMembership, type Member } from '../../work/member.ts';
 
 const POLL_MS = 5_000;
-/** The pause after a refusal or a failed renewal, and between two polls of the dates. */
+/** The pause after a refusal or a failed renewal, and between two checks of the expiry dates. */
 const SLOW_MS = 60_000;
 
-/** Starts the tasks of the membership. */
+/** Starts the two background tasks that follow the application and renew the enrolments. */
 export function maintainMembership(member: Member): void {
   const { participant, scheduler } = member;
   const { membership } = participant;
@@ -28,12 +31,15 @@ export function maintainMembership(member: Member): void {
   scheduler.add({ name: 'membership', run: renew, topics: ['identity'], isInterruptible: true }).start();
 }
 
-/** Whether an operation may need a live pseudonym. Work on datasets needs one only in its jobs. */
+/**
+ * Whether an operation may need a pseudonym whose enrolment is still valid.
+ * Operations on datasets are not included, because only the jobs that they start need one.
+ */
 export function needsLivePseudonym(name: OperationName): boolean {
   return operations[name].kind === 'action' && /^(?:catalogue|ceremony|naming|offer|purchase|requirement|terms)\./.test(name);
 }
 
-/** Renews what is due before other work begins. `signal` ends the wait, but not the renewal. */
+/** Renews the enrolments that are due, before other work begins. Aborting `signal` ends the wait, but the renewal continues. */
 export async function renewFirst(member: Member, signal: AbortSignal): Promise<void> {
   await Promise.race([renewIfDue(member, SLOW_MS), aborted(signal, member)]);
   signal.throwIfAborted();
@@ -63,7 +69,7 @@ export async function renewIfDue(member: Member, pauseMs: number): Promise<void>
 
 /** Stores the error for the screens. Only a new error causes a notification and a line in the log. */
 function notifyProblem({ participant: { membership, clock }, host, changed }: Member, title: Sentence, error: AppError): void {
-  // The key leaves out what happened, because that sentence may name the time of the attempt.
+  // Errors are compared without their `what` sentence, because it may name the time of the attempt.
   const keyOf = ({ data, text }: AppError) => `${data?.reason} ${text.consequence} ${text.remedy}`;
   const isNew = membership.problem === undefined || keyOf(membership.problem.error) !== keyOf(error);
   membership.problem = { error, atMs: clock.nowMs() };
@@ -78,7 +84,10 @@ export function enrolFirst({ participant, changed }: Member): Promise<boolean> {
   return participant.membership.enrolFirst().finally(() => changed('identity', 'people'));
 }
 
-/** For a command that holds an invitation. Returns false while the application is pending. */
+/**
+ * Enrols the member if its application is approved, for a command that handles an invitation.
+ * Returns false while the application is pending, and throws if it was refused or revoked.
+ */
 export async function enrolIfApproved(member: Member): Promise<boolean> {
   const { state } = await member.participant.membership.application();
   if (state === 'pending') return false;

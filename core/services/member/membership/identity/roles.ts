@@ -1,4 +1,8 @@
-/** Adds a role to a member's pseudonyms and delegates, once the authorities have approved it (docs/spec/roles.md). */
+/**
+ * Lets an owner become a buyer as well, or a buyer an owner (docs/spec/roles.md). The member asks the network's authorities for the new
+ * role, and a background task polls for their decision. Once they approve, all of the member's accounts are enrolled again with that role.
+ * This includes the accounts of its delegates, the homes that trade for it on unattended computers.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -54,7 +58,7 @@ export function addRole(member: Member, role: RoleName, again = false): Promise<
   return advance(member, role, again).finally(() => tasks.get(member)?.wake(POLL_MS));
 }
 
-/** Returns the request whose role is not added yet. */
+/** Returns the member's request for a role, unless there is none or the role has already been added. */
 export async function openRoleRequest(member: Member): Promise<IdentityView['roleRequest']> {
   const request = await storedRequest(member.participant);
   if (request === undefined || request.state === 'added') return undefined;
@@ -76,7 +80,7 @@ function advance(member: Member, role: RoleName, again: boolean): Promise<RoleRe
     } else await publishRoles(member);
 
     const added: RoleRequestView = { role, state: 'added', reason: '', undecided: [] };
-    // Asking for the present role must not replace the request for the other one.
+    // If the user asks for a role that the member already has, a stored request for the other role must not be overwritten.
     return (await storedRequest(participant))?.role === role ? saveRequest(member, added) : added;
   });
 }
@@ -93,7 +97,7 @@ async function enrolAll(member: Member, role: RoleName): Promise<void> {
   changed('identity', 'people', 'delegates');
 
   if (failures.length > 0) throw failures[0];
-  // An authority of the majority may have gone away after its answer.
+  // Check that every account got the role, because an authority that approved it may have become unreachable since.
   const [left] = (await accountsWithout(participant, role)).all;
   if (left !== undefined) throw roleMissing(left.address, role);
 }
@@ -113,6 +117,7 @@ async function accountsWithout(participant: Participant, role: RoleName) {
   return { pseudonyms, delegates, all: [...pseudonyms, ...delegates] };
 }
 
+/** Reads the member's current roles, and reports them to the app or command that hosts this program. */
 async function publishRoles({ participant, host }: Member): Promise<void> {
   if (participant.pseudonyms.length === 0) return;
   await participant.membership.readRoles();

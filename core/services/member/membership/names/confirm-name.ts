@@ -1,4 +1,8 @@
-/** Asks the authorities for a name, collects their signatures, and publishes the entry. Every step is safe to repeat. */
+/**
+ * Gets a company name confirmed for one of a member's pseudonyms, so other members can see whom they trade with.
+ * The member asks the network's authorities to approve the name, collects the signatures of a majority, and publishes the signed entry at
+ * the storage nodes. Every step is safe to repeat.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { noMajority } from '../../../../sharing/authorities/panel.ts';
@@ -10,11 +14,15 @@ import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-
 
 const refusalCodes: readonly ErrorCode[] = ['NAME_TAKEN', 'NAME_FIXED'];
 
-/** Takes a name as far as the authorities allow. A new record is stored only once a majority has accepted the request. */
+/**
+ * Runs as many steps of the confirmation as the authorities' decisions allow, and returns the updated record.
+ * A new record is stored only once a majority has accepted the request.
+ */
 export async function advanceName(participant: Participant, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {
   let record = await askAuthorities(participant, start, step);
   const confirming = Object.keys(record.decisions).filter((account) => record.decisions[account] === 'confirmed');
-  // A signature binds the pseudonym for good. A minority's signature could therefore block a corrected name.
+  // Ask for signatures only after a majority has approved.
+  // A signature binds the pseudonym to the name permanently, so signatures of a minority could block a corrected name.
   if (confirming.length >= participant.pkg.listed().panel.threshold && confirming.some((account) => !(account in record.signatures)))
     record = await askAuthorities(participant, record, 'sign');
   return hasMajority(participant, record) ? publish(participant, record, step === 'request') : record;
@@ -24,7 +32,8 @@ async function askAuthorities(participant: Participant, record: NameRecord, step
   const { pkg, membership } = participant;
   const { panel, values, failures } = await pkg.askName(await membership.ownApplication(), keysOf(participant, record), record, step);
   const statuses = new Map(values);
-  // A failed request throws the error itself, so the user sees its remedy. Otherwise these errors count as refusals.
+  // Count the errors in `refusalCodes` as refusals.
+  // The exception is a new request that too few authorities accept: it throws the error below, so the user sees the remedy.
   if (step !== 'request' || values.size >= panel.threshold)
     for (const [member, { code, text }] of failures)
       if (refusalCodes.includes(code)) statuses.set(member, { state: 'refused', reason: text.what.slice(0, 500), signature: null });

@@ -1,4 +1,7 @@
-/** Enforces a buyer's demand for an owner with a confirmed name, on both sides of a trade. */
+/**
+ * A buyer can demand that the owner has a confirmed name, which is a company name that the network's authorities have signed.
+ * This file checks that demand on both sides: before the buyer pays, and before the owner makes an offer.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -15,7 +18,8 @@ interface Demand {
 }
 
 /**
- * Returns the owner's entry, if it has one. Asks the storage nodes again before it refuses.
+ * The buyer's check that an owner meets the demand. Returns the owner's signed name, if it has one.
+ * If the cached names do not meet the demand, they are refreshed from the storage nodes before the check fails.
  * @throws AppError `OWNER_NOT_NAMED`, `OWNER_NAME_DIFFERS`, `NAMES_UNREACHABLE`, `NAME_INVALID`, `CHAIN_UNREACHABLE`
  */
 export async function requireOwnerName(participant: TradingHome, owner: Hex, { named, ownerName }: Demand): Promise<NameEntry | undefined> {
@@ -44,7 +48,10 @@ export async function requireOwnerName(participant: TradingHome, owner: Hex, { n
   });
 }
 
-/** Checks the pseudonym that answers a request for named owners. Works offline. @throws AppError `OWNER_NOT_NAMED` */
+/**
+ * The owner's check that its own pseudonym has a confirmed name, before it answers a request that demands one. Works offline.
+ * @throws AppError `OWNER_NOT_NAMED`
+ */
 export async function requireOwnName(participant: TradingHome, owner: Hex): Promise<void> {
   const isNamed = async (refresh: boolean) => (await confirmedNames(participant, { addresses: [owner], refresh })).length > 0;
   if ((await isNamed(false)) || (await isNamed(true))) return;

@@ -1,6 +1,8 @@
 /**
- * The confirmed names that a home knows (docs/spec/names.md).
- * Invariant: each stored entry is signed by its pseudonym and a majority of the stored signers (N5). No storage node can remove one.
+ * Caches the network's confirmed names in a home, and refreshes them from the storage nodes (docs/spec/names.md).
+ * A confirmed name is a company name that the network's authorities have signed for a pseudonym.
+ * Invariant: each cached entry is signed by its pseudonym and by a majority of the authorities in `signers` (rule N5).
+ * A refresh only adds entries, so no storage node can remove a name.
  */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
@@ -18,9 +20,12 @@ import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { readNodes } from './read-names.ts';
 
 const FRESH_MS = 10 * 60_000;
-/** The pause after a reading that too few nodes answered. */
+/** How soon a refresh is repeated if too few storage nodes answered it. */
 const RETRY_MS = 60_000;
-/** Short, because a list waits for the names. The next reading skips the entries that a slow one has checked. */
+/**
+ * The timeout of a refresh. It is short, because lists on the screen wait for the names.
+ * After a timeout, the next refresh skips the entries that were already checked.
+ */
 const TIMEOUT_MS = 10_000;
 
 const directorySchema = z.strictObject({
@@ -30,7 +35,7 @@ const directorySchema = z.strictObject({
   readAtMs: z.number(),
   isComplete: z.boolean(),
   entries: z.array(nameEntrySchema),
-  /** The hashes of the entries that the nodes sent in the last reading. They need no second check. */
+  /** The hashes of the entries that the nodes sent in the last refresh. Their signatures need no second check. */
   checked: z.array(z.string()),
 });
 const directoryDocument = singleDocument('confirmed-names', directorySchema);
@@ -38,7 +43,7 @@ type Directory = z.infer<typeof directorySchema>;
 
 const mutex = createKeyedQueue<LocalHome>();
 
-/** Returns names to show. Offline, they come from the home and from the stored index. */
+/** Returns the confirmed names for display. While offline, it uses the cached names and the stored index of the chain. */
 export async function confirmedNames(
   participant: TradingHome,
   { addresses, refresh = false }: RequestOf<'person.confirmed'> = {},
@@ -57,7 +62,10 @@ export function describeNameEntry({ pseudonym, name, signatures }: NameEntry, au
   return { address: pseudonym, name, confirmedBy: signatures.length, authorities };
 }
 
-/** Leaves out the pseudonyms that are revoked or have two names (N7). @throws AppError `CHAIN_UNREACHABLE` */
+/**
+ * Returns the cached entries for `addresses`, or for all pseudonyms. Omits pseudonyms that are revoked or have two names (rule N7).
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
 export async function validEntries({ chain }: ReadingHome, { entries }: Directory, addresses?: readonly string[]): Promise<NameEntry[]> {
   const byPseudonym = Map.groupBy(entries, ({ pseudonym }): string => pseudonym);
   const valid: NameEntry[] = [];
@@ -68,7 +76,7 @@ export async function validEntries({ chain }: ReadingHome, { entries }: Director
   return valid;
 }
 
-/** Asks the storage nodes if the stored names are old, or with `refresh`. */
+/** Returns the cached names. First refreshes them from the storage nodes if they are old, or if `refresh` is set. */
 export function readDirectory(participant: TradingHome, refresh: boolean): Promise<Directory> {
   const { network, clock } = participant;
   return mutex(participant, async () => {
@@ -104,7 +112,9 @@ export async function publishName(participant: TradingHome, keys: PseudonymKeys,
   });
 }
 
-/** Adds a copy to `entries` if it is valid, or adds its signatures to the same entry. */
+/**
+ * Adds a received entry to `entries` if it is valid. If the pseudonym already has an entry with that name, their signatures are combined.
+ */
 function merge(network: NameNetwork, entries: NameEntry[], copy: NameEntry): void {
   const position = entries.findIndex(({ pseudonym, name }) => pseudonym === copy.pseudonym && name === copy.name);
   const known = entries[position]?.signatures ?? [];

@@ -1,4 +1,8 @@
-/** The names that a home has asked for. Each of its pseudonyms and delegates has one record at most. */
+/**
+ * Stores a member's own requests for confirmed names, and recovers published names from the storage nodes. A name is confirmed once a
+ * majority of the network's authorities has signed it. Its holder is either one of the member's pseudonyms or a delegate, a home that
+ * trades for the member on an unattended computer. Each holder has at most one record.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -20,10 +24,10 @@ const recordSchema = z.strictObject({
   name: z.string(),
   state: z.enum(nameStates),
   reason: z.string(),
-  /** The keys of these two are the accounts of authorities. */
+  /** Both `decisions` and `signatures` are keyed by the account of the authority. */
   decisions: z.record(z.string(), z.enum(nameStates)),
   signatures: z.record(z.string(), hexOfLength(65)),
-  /** The market and the signers of the last publication. */
+  /** The market and the signers with which the name was last published. If they change, the name is published again. */
   published: z.string(),
 });
 export type NameRecord = z.infer<typeof recordSchema>;
@@ -72,7 +76,10 @@ export async function saveRecord(home: LocalHome, record: NameRecord): Promise<N
   return record;
 }
 
-/** Takes over the names that were published with this home's keys. Each has the pseudonym's consent, so no node can plant one. */
+/**
+ * Rebuilds the records of names that were published with this home's keys, for example on another computer.
+ * Each entry carries the pseudonym's signed consent, so a storage node cannot invent a name.
+ */
 export async function restoreNames(participant: Participant): Promise<void> {
   const holders = await holdersIn(participant);
   if (participant.network.authorities === undefined || holders.length === 0) return;
@@ -88,7 +95,7 @@ async function adopt(home: LocalHome, holder: Holder, entry: NameEntry): Promise
   const found: NameRecord = { ...newRecord(holder, entry.name), state: 'confirmed', published: 'elsewhere' };
   const record = known !== undefined && isFixed(known) ? known : found;
   if (record.name !== entry.name) return;
-  // A thief of a delegate's key can sign its consent, so such an entry also needs a majority.
+  // Someone who has stolen a delegate's key could sign its consent, so a delegate's entry also needs a majority of the authorities.
   if (record === found && holder.kind === 'delegate' && validEntry(home.network, entry) === null) return;
 
   const signatures = { ...record.signatures };

@@ -1,4 +1,8 @@
-/** Shows the state of an own name, and what the name reveals. */
+/**
+ * Describes a member's request for a confirmed name, which is a company name that the network's authorities sign for a pseudonym.
+ * The view shows each authority's decision, and lists the trades that others will be able to link to the company.
+ * These can include the trades of its delegates, the homes that trade for it on unattended computers.
+ */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { NamingView } from '../../../../operations/naming.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';

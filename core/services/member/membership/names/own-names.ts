@@ -1,4 +1,8 @@
-/** Gets confirmed names for a member's pseudonyms and delegates, and keeps them valid (docs/spec/names.md). */
+/**
+ * Handles the operations with which a member requests a confirmed name, a company name that a majority of the network's authorities signs
+ * (docs/spec/names.md). A name belongs to a pseudonym, or to a delegate that trades for the member on an unattended computer.
+ * A background task polls for the authorities' decisions, and collects new signatures when the authorities change.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../../../base/app-error.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -30,7 +34,10 @@ import { namingView } from './own-name-views.ts';
 import { requireNameNodes } from './read-names.ts';
 
 const POLL_MS = 15_000;
-/** The notice for each new state. `run` logs its notices, so they must not contain the name (N9). */
+/**
+ * The notification for each new state of a name.
+ * `vouchsafe run` writes notifications to its log, so they must not contain the name (rule N9).
+ */
 const notices = {
   confirmed: { title: say`Your name is confirmed`, body: say`Other members see it from now on.` },
   refused: { title: say`Your name was refused`, body: say`The settings and the command "identity show" give the reason.` },
@@ -78,6 +85,7 @@ export function openNaming(member: Member): Feature<'naming.'> {
   };
 }
 
+/** Validates a request, and returns the existing or new record for each chosen pseudonym and delegate. Stores nothing. */
 async function planNames(participant: Participant, request: RequestOf<'naming.plan'>): Promise<NameRecord[]> {
   const name = companyName(request.name);
   if (participant.delegate !== undefined) throw delegateCannot();
@@ -98,7 +106,8 @@ async function planNames(participant: Participant, request: RequestOf<'naming.pl
 }
 
 async function requestNames(participant: Participant, request: RequestOf<'naming.request'>): Promise<NameRecord[]> {
-  // Wrong input fails before any service is asked. The second plan also knows the names that another computer has published.
+  // `planNames` runs twice. The first call rejects wrong input before any service is asked.
+  // The second also sees the names that another computer has published.
   await planNames(participant, request);
   await requireNameNodes(participant);
   await restoreNames(participant);
@@ -107,7 +116,10 @@ async function requestNames(participant: Participant, request: RequestOf<'naming
   return records;
 }
 
-/** Advances all names, also if one fails. A new network file restarts the program, so a complete name needs no timer. */
+/**
+ * Advances the confirmation of every name, even if one fails, and returns when to run again. A name that all authorities have signed needs
+ * no polling, because a change of authorities comes with a new network file, which restarts the program.
+ */
 async function reconcile({ participant, host, changed }: Member): Promise<NextRun> {
   const before = await activeRecords(participant);
   const failures: unknown[] = [];
@@ -127,12 +139,15 @@ async function reconcile({ participant, host, changed }: Member): Promise<NextRu
 async function reconcileName(participant: Participant, record: NameRecord): Promise<NameRecord> {
   const isValid = hasMajority(participant, record);
   if (participant.delegate !== undefined) return saveRecord(participant, { ...record, state: isValid ? 'confirmed' : 'pending' });
-  // The loss is stored first, so the user hears of it even if no authority answers.
+  // If the name has lost its majority, store that first, so the user is notified even if no authority answers.
   const current = record.state === 'confirmed' && !isValid ? await saveRecord(participant, { ...record, state: 'pending' }) : record;
   return advanceName(participant, current, 'poll');
 }
 
-/** After a refusal, the user may rely on staying unnamed. Only a new request continues such a name. */
+/**
+ * Whether the background task should keep working on a name.
+ * After a refusal, the user may rely on staying unnamed, so only a new request resumes a refused name that nobody has signed.
+ */
 const isWanted = (record: NameRecord) => record.state !== 'refused' || isFixed(record);
 
 async function activeRecords(participant: Participant): Promise<NameRecord[]> {

@@ -1,5 +1,7 @@
 /**
- * The names that only this home knows (docs/spec/shares.md#names). Every list, search and notification takes them from here.
+ * A home's private address book, from which all lists, searches and notifications take the names of other members
+ * (docs/spec/shares.md#names). A name has one of three origins: the user typed it for an address, the user gave it to a partner when
+ * sharing data, or the sender of an invitation claimed it.
  * Invariant: text from an invitation never becomes a `name`. It stays an `unconfirmedName`.
  */
 import { z } from 'zod';
@@ -19,7 +21,7 @@ const namesSchema = z.strictObject({
   version: z.literal(1),
   names: z.array(z.tuple([hexOfLength(20), z.string().max(PRIVATE_NAME_LENGTH_MAX)])).max(100_000),
 });
-/** Released programs read `people`, so the other names have documents of their own. */
+/** The document for each origin of names. Released versions read `people`, so the other origins are stored separately. */
 const documentOf = {
   typed: singleDocument('people', namesSchema),
   partner: singleDocument('partner-names', namesSchema),
@@ -29,7 +31,7 @@ type Origin = keyof typeof documentOf;
 
 const mutex = createKeyedQueue<LocalHome>();
 
-/** A damaged document is reported, and holds up no delivery. */
+/** Loads the names of one origin. A damaged document is reported and treated as empty, so it does not block a delivery. */
 async function load(participant: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
   return new Map((await participant.record(documentOf[origin]))?.names);
 }
@@ -38,7 +40,10 @@ function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>)
   return documents.save(documentOf[origin], { version: 1, names: [...names] });
 }
 
-/** Returns the names of the confirmed partners, and of their delegates. A partner with several shares keeps the name in the oldest. */
+/**
+ * Returns the names of the confirmed partners, and of the delegates (unattended homes) that act for them.
+ * If a partner has several shares, the name from the oldest share is used.
+ */
 export async function partnerNames(participant: LocalHome): Promise<Map<Hex, string>> {
   const names = await load(participant, 'partner');
   const shares = (await storedListings(participant)).flatMap((kept) => kept.shares ?? []);
@@ -57,13 +62,13 @@ export function unconfirmedNames(participant: LocalHome): Promise<Map<Hex, strin
   return load(participant, 'sender');
 }
 
-/** Names an address in a sentence. Returns null if it has neither a private nor an unconfirmed name. */
+/** Returns the label by which a message refers to an address, or null if the address has neither a private nor an unconfirmed name. */
 export async function privateLabel(participant: LocalHome, address: Hex): Promise<Sentence | null> {
   const name = (await privateNames(participant)).get(address) ?? null;
   return privateWords({ name, unconfirmedName: (await unconfirmedNames(participant)).get(address) });
 }
 
-/** An empty name removes the one that the user has typed. Returns whether anything has changed. */
+/** Stores the name that the user has typed for an address, or removes it if `name` is empty. Returns whether anything has changed. */
 export function saveTypedName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
   return mutex(participant, async () => {
     // This fails for a damaged document, instead of replacing the user's names.
@@ -81,7 +86,10 @@ export function savePartnerName(participant: LocalHome, address: Hex, name: stri
   return saveIfUnnamed(participant, 'partner', address, name);
 }
 
-/** Gives a buyer the partner's name, if the confirmed partner has signed for it. Returns whether that name is new. */
+/**
+ * Gives `buyer` the name of a confirmed partner, if that partner has signed that the buyer acts for it.
+ * Returns whether a new name was stored.
+ */
 export async function nameDelegate(participant: LocalHome, buyer: Hex, claimed: Claimed | undefined): Promise<boolean> {
   if (claimed === undefined || claimed.claimant === buyer || claimed.claimant !== claimed.share.confirmed?.partner) return false;
   return savePartnerName(participant, buyer, (await load(participant, 'typed')).get(claimed.claimant) ?? claimed.share.with);
@@ -92,7 +100,10 @@ export function saveSenderName(participant: LocalHome, address: Hex, from: strin
   return saveIfUnnamed(participant, 'sender', address, claimedName(from));
 }
 
-/** Returns whether the address has got the name. A full disk is ignored, because a name must not hold up a delivery. */
+/**
+ * Stores a name for an address that has none of this origin, and returns whether it did.
+ * A full disk is ignored, because a name must not block a delivery.
+ */
 function saveIfUnnamed(participant: LocalHome, origin: Origin, address: Hex, name: string): Promise<boolean> {
   return mutex(participant, async () => {
     const names = await load(participant, origin);

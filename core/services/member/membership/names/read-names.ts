@@ -1,4 +1,7 @@
-/** Reads confirmed names from the storage nodes. A reader asks for all names, so a node does not learn which one it wants. */
+/**
+ * Downloads the confirmed names from the storage nodes. These are the company names that the network's authorities have signed for
+ * pseudonyms. A member always asks for all names, so a node does not learn in whom the member is interested.
+ */
 import { setImmediate as pause } from 'node:timers/promises';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -11,7 +14,10 @@ import { NAME_RULE } from '../../../../sharing/trade/rules.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
 
-/** Twice the least number of pages, because a page repeats the entries of a pseudonym that the page before has cut off. */
+/**
+ * The most pages that are read from one node.
+ * This is twice what a full list needs, because a page repeats a pseudonym's entries if the previous page cut them off.
+ */
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
 
 /** Passes the unchecked entries of all nodes to `onEntry`. Returns whether so many nodes answered that no published name can be missing. */
@@ -33,7 +39,7 @@ async function readNode(node: CatalogueProxy, signal: AbortSignal, onEntry: (ent
     const { entries, next } = await node.namePage(from, signal);
     for (const entry of entries) {
       onEntry(entry);
-      // Checking signatures is slow. One node's forgeries must not hold up the other nodes.
+      // Yield between entries, because checking signatures is slow, and one node's forged entries must not delay the other nodes.
       await pause();
       signal.throwIfAborted();
     }

@@ -1,4 +1,7 @@
-/** Gives searches the names of each person. */
+/**
+ * Collects the names by which a user can search for other members: names that the user gave them, names from their invitations, and names
+ * that the network's authorities have confirmed.
+ */
 
 import type { Member } from '../../work/member.ts';
 import { confirmedNames } from './directory.ts';

@@ -1,5 +1,6 @@
 /**
- * Lets a member contribute to a ceremony and check its files. Also detects if the host has dropped the member's contribution.
+ * Lets a member contribute to a ceremony and check its files. In a ceremony, members create the keys for zero-knowledge proofs together,
+ * each adding a secret, while a host collects the contributions. This file also detects if the host has dropped the member's contribution.
  * Invariant: the member stores a contribution's code (a short hash) before uploading the contribution.
  * If the member repeats an interrupted command, the stored code shows whether the host has already accepted the contribution.
  */

@@ -1,9 +1,12 @@
-/** Probes the network's services for a member's program, and logs each change of the connection. */
+/**
+ * A background task of a member's program that regularly probes the network's services.
+ * It writes a line to the log and updates the app whenever a connection problem begins, changes or ends.
+ */
 import { english } from '../../../../base/sentence.ts';
 import { explainParts, troubledParts } from '../../../../operations/connection.ts';
 import type { Member } from '../../work/member.ts';
 
-/** The pause between two probes. It is shorter during a trouble, to notice its end soon. */
+/** The pause between two probes. It is shorter while a service has a problem, so the recovery is noticed soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };
 
 export function watchConnection({ participant: { connection }, scheduler, host, changed }: Member): void {

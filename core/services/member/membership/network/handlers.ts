@@ -1,4 +1,8 @@
-/** Handles the operations on the network and the ceremony, and stores the warnings about authorities. */
+/**
+ * Handles a member's `network.*` operations, such as showing the connection's status or adopting a new network file.
+ * It also handles the `ceremony.*` operations, with which members jointly create and check the keys for zero-knowledge proofs.
+ * Warnings about an authority (one company's key service) are kept in memory until the user dismisses them.
+ */
 
 import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
@@ -27,7 +31,7 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   return {
     'network.status': networkStatusHandler(member),
     'network.freshness': async (_, caller) => {
-      // A newcomer has read nothing that could be out of date.
+      // A newcomer who still waits for access to the chain has read nothing that could be out of date.
       if (participant.connection.awaitsAccess) return { state: 'current', checkedAtMs: null, fraction: null };
       const backlog = await loadBacklog(participant.documents);
       const freshness = freshnessOf(participant.index.status(), hasChainAnswered(participant, caller));

@@ -1,4 +1,8 @@
-/** Reports which of the network's services answer, and how old the member's view of the chain is. */
+/**
+ * Builds the network status that the app and the command line show.
+ * It reports which services answer, whether the chain makes blocks, and how far this computer's clock differs from the chain's.
+ * It also reports whether the index, the member's local copy of the chain's data, is up to date.
+ */
 
 import type { FreshnessView } from '../../../../operations/network.ts';
 import { hasReleasedPrograms } from '../../../../proofs/released-programs.ts';
@@ -11,12 +15,15 @@ import type { ReadingHome } from '../../home/ports.ts';
 import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 
-/** How long the chain's clock is carried forward before it is read again. */
+/** How long the chain's time is estimated from the local clock before it is read again. */
 const CLOCK_MS = 10 * 60_000;
 /** A block of at most this age shows that the chain makes blocks. */
 const BLOCK_SECONDS = 3;
 
-/** For a command, an answer of any age counts, because the command has read the chain for its own output. */
+/**
+ * Whether the chain has answered recently.
+ * For a command, an answer of any age counts, because the command has just read the chain for its own output.
+ */
 export function hasChainAnswered({ index, clock }: ReadingHome, { isCommand }: Caller): boolean {
   return hasAnswered(index.status(), clock.nowMs(), isCommand ? Number.POSITIVE_INFINITY : VALID_MS.chain);
 }
@@ -50,7 +57,7 @@ export function networkStatusHandler({ participant, warnings }: Member): Handler
     return chainClock.aheadSeconds;
   };
 
-  /** A new block of the last seconds shows that the chain makes blocks. Without one, the validators are asked. */
+  /** Whether the chain is making blocks. A new block within the last seconds proves that. Otherwise the validators are asked. */
   const makesBlocks = async (block: number | null, blockSeconds: number | null): Promise<boolean | null> => {
     const isNew = reportedBlock !== undefined && reportedBlock !== block;
     reportedBlock = block;

@@ -1,4 +1,7 @@
-/** A command's connection to the `vouchsafe run` that holds its home. It loads no module for the chain or for proofs. */
+/**
+ * Connects a command to the long-running `vouchsafe run` process over a local socket. That process holds the home's lock, so the command
+ * sends its calls and writes there instead of executing them itself. This client loads no module for the chain or for proofs.
+ */
 import { homeDocuments } from '../../../../adapters/home/home-documents.ts';
 import { connectToHome } from '../../../../adapters/home/home-socket.ts';
 import { HomeStore } from '../../../../adapters/home/home-store.ts';
@@ -18,7 +21,7 @@ interface Watch<Progress> {
 }
 
 export interface RunningHome {
-  /** Does what a command does before its first call, such as looking for a newer network file. */
+  /** Asks `vouchsafe run` for the checks that precede a command's first call, such as looking for a newer network file. */
   prepare(): Promise<void>;
   readonly call: Call;
   readonly documents: Documents;
@@ -28,7 +31,7 @@ export interface RunningHome {
 }
 
 /**
- * Returns null if no `vouchsafe run` holds the home.
+ * Connects to the `vouchsafe run` that holds the home, or returns null if there is none.
  * @throws AppError `RUN_NOT_TRUSTED`, `RUN_ENDED`, `RUN_SOCKET_FAILED`, `SEALED_WRONG_PASSPHRASE`
  */
 export async function reachRunning(home: string, lock: DocumentLock, onWarning: (warning: Warning) => void): Promise<RunningHome | null> {

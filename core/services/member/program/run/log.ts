@@ -1,4 +1,7 @@
-/** Turns the events of a member's program into the log of `vouchsafe run` (docs/manual/scripts.md). */
+/**
+ * Writes the log of `vouchsafe run`, the long-running process that trades for a member on a server (docs/manual/scripts.md).
+ * Notifications, deliveries, the steps of jobs and changes of health each become a log entry.
+ */
 import { english } from '../../../../base/sentence.ts';
 import type { MemberEvents, MemberHost } from '../../work/member.ts';
 

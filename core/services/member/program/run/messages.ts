@@ -1,4 +1,7 @@
-/** What a command and `vouchsafe run` send to each other. Both sides have the home's key, so errors are sent with all details. */
+/**
+ * The messages on the local socket between a command and `vouchsafe run`, the long-running process that holds a member's home.
+ * Both sides have the home's key and trust each other, so errors are sent with all their details.
+ */
 import type { Channel } from '../../../../adapters/home/sealed-channel.ts';
 import { AppError, type ErrorData, type ErrorText } from '../../../../base/app-error.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';

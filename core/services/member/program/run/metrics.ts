@@ -1,4 +1,7 @@
-/** The metrics of `vouchsafe run` (docs/operate/monitor.md). They are read through the operations, and only when somebody asks. */
+/**
+ * The Prometheus metrics of `vouchsafe run`, the long-running process that trades for a member (docs/operate/monitor.md).
+ * Nothing is collected in the background. Each scrape reads the values through the same operations that the app and the commands use.
+ */
 import { statfs } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Gauge, Registry } from '@prometheus-io/client';
@@ -9,7 +12,10 @@ import { healthView } from '../../../../operations/health.ts';
 import { verificationGauges } from '../../../network/verification-view.ts';
 import type { Call } from '../../work/member.ts';
 
-/** Prometheus gives up after 10 seconds, and a silent chain holds a call for much longer. */
+/**
+ * How long a scrape waits while the chain is not working.
+ * Prometheus gives up after 10 seconds, but a call to a silent chain takes much longer.
+ */
 const OFFLINE_TIMEOUT_MS = 4000;
 
 const helps = {
@@ -43,7 +49,7 @@ type Put = (name: keyof typeof helps | `chain_${string}`, value: number | boolea
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
-/** Each key is a value of the label `part`. */
+/** The functions that read each group of metrics. If one fails, its key appears in the label `part` of `member_unreadable`. */
 const collectors: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
   async identity(call, put) {
     const { pseudonyms } = await call('identity.get', {});

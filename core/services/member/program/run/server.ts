@@ -1,4 +1,7 @@
-/** `vouchsafe run`: holds a member's home, runs the member's program, and answers the commands of that home. */
+/**
+ * The server behind `vouchsafe run`, which keeps a member's program and its background work running.
+ * It holds the home's lock, so other commands for that home send their calls to it over a local socket.
+ */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
@@ -22,7 +25,7 @@ import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
 type Warn = (warning: Warning) => void;
 
 /**
- * Starts the program and its socket. `onFailure` is called if the program cannot go on. The caller must then call `stop`.
+ * Starts the program and its socket. `onFailure` is called if the program cannot continue. The caller must then call `stop`.
  * @throws AppError `RUN_SOCKET_FAILED`, and the errors of {@link HomeStore.open}
  */
 export async function runMember(
@@ -30,7 +33,10 @@ export async function runMember(
   log: Log,
   onFailure: (error: unknown) => void,
 ): Promise<{ readonly address: string; readonly call: Call; stop(): Promise<void> }> {
-  /** The command for which the current code works. Background work may outlive the call that started it. */
+  /**
+   * Tracks which command started the current work, so warnings reach that command.
+   * If the work outlives the call, its warnings go to the log instead.
+   */
   const callers = new AsyncLocalStorage<{ warn: Warn | undefined }>();
   const logWarning: Warn = (warning) =>
     log('warning', { text: typeof warning === 'string' ? warning : `${warning.code} ${warning.text.what}` });

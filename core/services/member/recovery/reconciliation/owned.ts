@@ -1,4 +1,8 @@
-/** Compares an owner's datasets, offers, listings and deletions with the restored chain. */
+/**
+ * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
+ * (docs/spec/reconciliation.md). It compares an owner's datasets, offers, listings and deletions with the restored chain.
+ * Nothing is written here: the corrections are collected in `writes`, and the lost or unwanted items in `report`.
+ */
 
 import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
@@ -15,7 +19,8 @@ export async function compareOwned(comparison: Comparison): Promise<void> {
   await compareDatasets(comparison);
   for (const sale of await sales(home)) await compareSale(comparison, sale);
 
-  // The home has sent nothing since the loss, so a later offer is somebody's replay, perhaps for a request with another price.
+  // The home has sent nothing since the blocks were lost.
+  // A newer offer is therefore an old transaction that somebody has replayed, perhaps for a request with another price.
   const open = chain.offers({ owners: home.pseudonyms.map(({ address }) => address), states: ['open'] }).items;
   for (const { offerId, atSeconds } of open) if (atSeconds > loss.blockSeconds) report.unwanted.push(String(offerId));
 
@@ -39,7 +44,7 @@ async function compareDatasets({ home, chain, report, writes }: Comparison): Pro
     writes.push(() => documents.save(datasetDocument(work.datasetId), earlier));
   }
 
-  // The chain uses the numbers of the lost blocks again, so each feed must search those blocks for its records again (O8).
+  // The restored chain reuses the numbers of the lost blocks, so each feed must search those blocks for its records again (rule O8).
   const checkedBlock = Math.min(lastSurvivingBlock, report.block);
   for (const feed of await home.records(feedDocument))
     if (feed.checkedBlock > checkedBlock) writes.push(() => documents.save(feedDocument(feed.listingId), { ...feed, checkedBlock }));
@@ -51,7 +56,7 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
   const known = sale.state === 'ended' ? sale.outcome : undefined;
   if (state !== undefined && state === known) return;
   if (state === undefined || state === 'unsold') {
-    // A request with this id may return with other terms, so even a draft is removed (L5).
+    // A lost request may be published again with the same id but other terms, so even a draft of an offer is removed (rule L5).
     writes.push(() => home.documents.remove(saleDocument(offerId)));
     if (sale.listed !== undefined || known === 'unsold') return;
     const dataset = await home.record(datasetDocument(datasetId));
@@ -59,7 +64,8 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
     return;
   }
 
-  // A draft without a grant was meant to replace an offer that the user had taken back.
+  // If the chain has the offer while the home has only an early draft, that draft was meant to replace an offer that the user had
+  // withdrawn.
   const wasTakenBack = known === 'unsold' || (isDraft(sale) && sale.state !== 'granted');
   if (state === 'open' && wasTakenBack) report.unwanted.push(offerId);
   if (sale.state === 'offered') return;

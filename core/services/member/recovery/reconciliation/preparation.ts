@@ -1,6 +1,7 @@
 /**
- * Prepares a home for being stepped back. It uses up its nonces, so nobody can replay a lost transaction (L4).
- * It then gets the file of the restored network. An older file needs the user's consent (L9).
+ * The first step after the network was restored from a backup and the chain has lost its newest blocks (docs/spec/reconciliation.md). The
+ * member uses up every nonce that it has signed, so nobody can replay a lost transaction (rule L4). It then fetches the restored network's
+ * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9).
  */
 import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connect.ts';
 import { asking } from '../../../../adapters/chain/contract-events.ts';
@@ -19,14 +20,18 @@ import { fileInForce, type HeldNetwork, networkIn, requireKnownContracts } from 
 import type { Participant } from '../../home/participant.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 
-/** Returns the file that needs the user's consent. Without one, the program must be reopened. @throws AppError `CHAIN_*`, `NETWORK_*` */
+/**
+ * Uses up the nonces and checks the network file. If the restored network's file needs the user's consent, returns that file.
+ * Otherwise returns undefined, and the caller must reopen the program.
+ * @throws AppError `CHAIN_*`, `NETWORK_*`
+ */
 export async function prepare(participant: Participant, signal: AbortSignal): Promise<HeldNetwork | undefined> {
   const { index, memory, outbox, network, home, access } = participant;
   const { provider } = index;
   await fillAllNonces(participant, provider, signal);
   await index.tablesDespiteLoss();
   const { loss } = memory;
-  // The reading above may have found a second loss.
+  // Repeat this, because reading the chain above may have revealed a second loss of blocks.
   await fillAllNonces(participant, provider, signal);
 
   const held = await networkIn(home);
@@ -46,7 +51,10 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
   return undefined;
 }
 
-/** Goes back to a file that the user has chosen. The program must be reopened afterwards. @throws AppError `CHAIN_*`, `NETWORK_*` */
+/**
+ * Verifies an older network file that the user has chosen, and switches to it. The program must be reopened afterwards.
+ * @throws AppError `CHAIN_*`, `NETWORK_*`
+ */
 export async function revertToFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
   const { index, memory, membership, clock, access } = participant;
   const held = await networkIn(participant.home);
@@ -79,11 +87,15 @@ export async function revertToFile(participant: Participant, file: HeldNetwork, 
   }
 }
 
-/** Uses up every nonce that the home has signed. The outbox then finds its pending transactions replaced, so their steps decide again. */
+/**
+ * Uses up every nonce that the home has signed.
+ * Pending transactions then count as replaced, so the workflows that sent them decide again what to do.
+ */
 async function fillAllNonces(participant: Participant, provider: ChainProvider, signal: AbortSignal): Promise<void> {
   const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = participant;
   const pending = await outbox.pendingTransactions();
-  // A member signs for a delegate when it ends it.
+  // The accounts of delegates (the member's unattended homes) are included, because the member signs with a delegate's key when it ends
+  // that delegate.
   const delegates = (await delegatesIn(documents)).map(({ number }) => delegateKeys(number));
   for (const { account } of [...pseudonyms.map(({ index }) => keysOf(index)), ...delegates]) {
     const own = pending.filter(({ from }) => from === account.address);
@@ -92,7 +104,7 @@ async function fillAllNonces(participant: Participant, provider: ChainProvider, 
   }
 }
 
-/** Checks the code of every market again, because the address of a lost market can hold other code now (L5). */
+/** Checks the code of every market again, because the address of a lost market can hold other code now (rule L5). */
 function requireOnChain(network: Network, options: ConnectOptions): Promise<void> {
   return requireKnownContracts(network, { ...network, markets: [] }, options);
 }

@@ -1,4 +1,8 @@
-/** Compares a buyer's purchases with the restored chain. No data is removed. */
+/**
+ * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
+ * (docs/spec/reconciliation.md). It compares a buyer's purchases with the restored chain, and finds those whose payment was lost.
+ * The corrections are collected in `writes`, and applied later. Received data is never removed.
+ */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
@@ -22,12 +26,14 @@ export async function comparePurchases(comparison: Comparison): Promise<void> {
   const { home, chain, writes } = comparison;
   const { documents } = home;
   writes.push(() => splitJobList(documents));
-  // A stored decision could buy another offer with the same id (L5). The agenda reports unreadable jobs when it opens.
+  // Remove the jobs of offers that are not bought on this chain, because a stored decision to buy could now apply to another offer with the
+  // same id (rule L5). Unreadable jobs are ignored here, since the job queue reports them when it opens.
   for (const job of await loadJobs(documents, () => undefined))
     if (job.kind === 'purchase' && !['sold', 'paid'].includes(chain.offer(BigInt(job.id))?.state ?? 'none'))
       writes.push(() => documents.remove(jobDocument(job)));
 
-  // The archive stores the time of each payment. A repeated payment has another time, even if its record stays the same.
+  // Reopen the archived purchases whose payment is missing or has another time on the chain.
+  // A repeated payment has a new time, even if the purchase's record is unchanged.
   const archive = archiveOf(home.home);
   const outdated = archive.newest({}).filter(({ offerId, seconds }) => {
     const offer = chain.offer(BigInt(offerId));
@@ -82,7 +88,8 @@ async function lostPaymentOf(home: LocalHome, chain: Comparison['chain'], work: 
   const accepted = [...(await home.records(subscriptionDocument)), ...(await home.records(orderDocument))];
   const requirement = request && requirementOf(request);
   const listed = accepted.find(({ listing }) => listing.listingId === listingId);
-  // The home lacks the request of another computer. A sealed listing never has a price.
+  // The home lacks the request if another computer made it, so we try the chain next.
+  // A sealed (end-to-end encrypted) listing is always free.
   const price = request?.terms.price ?? chain.request(requestId)?.price ?? (listed?.listing.sealedData && FREE_WEI);
   return {
     version: 1,

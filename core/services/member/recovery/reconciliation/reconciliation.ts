@@ -1,4 +1,8 @@
-/** Takes a home through the stages of a reconciliation (docs/spec/reconciliation.md). */
+/**
+ * Runs the reconciliation of a member's home (docs/spec/reconciliation.md). It is needed after the network was restored from a backup,
+ * because the chain has then lost its newest blocks. First the home guards against replays and gets the restored network's file. The
+ * program is then reopened, which resets the home's documents to the restored chain. Finally, the lost actions are repeated.
+ */
 
 import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
@@ -26,7 +30,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
   readonly #task: Task;
   readonly #saving = createQueue();
   #olderFile: HeldNetwork | undefined;
-  /** Set once the host must reopen the program. Its network file may be outdated from then on. */
+  /** True once the app or command has been asked to reopen the program. From then on, this program's network file may be outdated. */
   #isReplaced = false;
 
   constructor(member: Member) {
@@ -71,7 +75,8 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       changed('network');
       this.#task.wake();
     });
-    // A loss that is still prepared could not be stepped back. Without a pause, the program would reopen all the time.
+    // If the loss is still marked as prepared, resetting the documents has failed.
+    // We pause before the next attempt, because the program would otherwise reopen in a tight loop.
     this.#task.start(participant.memory.loss?.isPrepared ? POLL_MS : 0);
   }
 
@@ -114,7 +119,10 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     this.#reopen();
   }
 
-  /** Runs the steps that are left. A failure holds up no other step, except in the enrolments, which all later steps need. */
+  /**
+   * Runs the remaining steps that repeat lost actions.
+   * A failed step does not block the others, except for the enrolments, which all later steps need.
+   */
   async #repeat(report: Report, caller: Caller): Promise<void> {
     const failures: unknown[] = [];
     for (const step of report.stepsLeft) {

@@ -1,4 +1,8 @@
-/** Repeats what the restored network has lost. Each step reads the chain first, and none buys or offers (L6). */
+/**
+ * Repeats a member's actions that were lost when the network was restored from a backup, such as confirmations, deletions, enrolments and
+ * publications. This is the last stage of the reconciliation (docs/spec/reconciliation.md).
+ * Each step reads the chain first, so it is safe to repeat. No step buys data or makes an offer (rule L6).
+ */
 
 import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
@@ -32,6 +36,10 @@ import type { RepeatStep, Report } from './report.ts';
 
 type Step = (member: Member, report: Report, caller: Caller) => Promise<void>;
 
+/**
+ * The function for each step. `stops` withdraws unwanted offers and closes requests again.
+ * `grants` checks that the storage nodes can still deliver the running offers.
+ */
 export const repeaters: Readonly<Record<RepeatStep, Step>> = {
   async stops({ participant }, report) {
     for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
@@ -79,7 +87,10 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
     for (const id of report.datasets) if (await hasDataset(member.participant, id)) await runJob(member, { kind: 'dataset', id }, caller);
   },
 
-  /** Deletes again the periods that a feed's retention had deleted. The home has no record of them, so they are found on the chain. */
+  /**
+   * Deletes again the old datasets of a feed that were deleted when their retention time ended.
+   * The home has no record of them, so we search the chain.
+   */
   async retention(member, _, caller) {
     const { participant } = member;
     const { documents, chain, clock } = participant;
@@ -110,7 +121,10 @@ function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean
   return hasDocument(documents, datasetDocument(datasetId));
 }
 
-/** A single command has no background work, so it waits for the job. A job that is refused shows its own error, and holds up no other. */
+/**
+ * Queues a job. A single command has no background work, so it runs the job and waits for it.
+ * If the job is refused, its error is logged, and the other jobs continue.
+ */
 async function runJob({ agenda, host }: Member, job: JobName, caller: Caller): Promise<void> {
   if (!caller.isCommand) return agenda.add(job);
   await agenda.attend(job, caller).catch((error: unknown) => {
@@ -120,7 +134,7 @@ async function runJob({ agenda, host }: Member, job: JobName, caller: Caller): P
   });
 }
 
-/** Returns the home's running offers, without those that it has made since the comparison. */
+/** Returns the member's open and sold offers that already existed when the home was compared with the restored chain. */
 async function earlierOffers({ index, pseudonyms }: Participant, { block }: Report) {
   const found = [];
   for (const { index: pseudonymIndex, address } of pseudonyms)
@@ -130,8 +144,8 @@ async function earlierOffers({ index, pseudonyms }: Participant, { block }: Repo
 }
 
 /**
- * Takes back an offer whose grant the storage nodes have lost, or uploads its files again if it is sold.
- * Otherwise a buyer could get the dataset's key, and its money back too, because the judges lack the file.
+ * Handles an offer whose re-encryption key (its grant) the storage nodes have lost. The offer is withdrawn, or its files are uploaded again
+ * if it is already sold. Otherwise a buyer could get both the dataset's key and a refund, because the judges would lack the file.
  */
 async function secureOffer(participant: Participant, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
   const tools = tradeTools(participant, { signal }, offer.market);

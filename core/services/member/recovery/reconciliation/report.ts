@@ -1,4 +1,7 @@
-/** Stores what a reconciliation has found, and what it still has to repeat. */
+/**
+ * Stores the report of a reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks.
+ * The report lists the member's lost datasets, requests, offers and purchases, and the steps that still have to run to repeat lost actions.
+ */
 import { z } from 'zod';
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
@@ -6,7 +9,10 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Loss } from '../../home/chain-memory.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-/** In the order in which they run. Stops come first, because others can use a lost stop to buy or to offer meanwhile. */
+/**
+ * The steps that repeat lost actions, in the order in which they run. `stops` withdraws offers and closes requests again.
+ * It comes first, because others can buy those offers or answer those requests until then.
+ */
 export const repeatSteps = ['stops', 'confirmations', 'grants', 'deletions', 'enrolments', 'publications', 'retention'] as const;
 export type RepeatStep = (typeof repeatSteps)[number];
 
@@ -28,7 +34,10 @@ const reportSchema = z.strictObject({
 const document = singleDocument('reconciliation', reportSchema);
 export type Report = z.infer<typeof reportSchema>;
 
-/** What the steps that compare a home with the restored chain share. They only fill `report` and `writes`, and save nothing. */
+/**
+ * The context of the steps that compare a home with the restored chain.
+ * The steps only fill `report` and `writes`, and save nothing themselves.
+ */
 export interface Comparison {
   readonly home: LocalHome;
   readonly chain: Pick<IndexTables, 'request' | 'requests' | 'offer' | 'offers' | 'recordedSeconds'>;
@@ -36,8 +45,8 @@ export interface Comparison {
   readonly nowSeconds: number;
   readonly report: Report;
   /**
-   * The writes, which run in this order once the report is stored. A crash can end them anywhere.
-   * So a document that shows the need for a write must change after that write.
+   * The writes, which run in this order once the report is stored. A crash can interrupt them at any point, and the comparison then runs
+   * again. So if a document shows that a write is needed, change that document only after the write.
    */
   readonly writes: (() => Promise<unknown>)[];
 }

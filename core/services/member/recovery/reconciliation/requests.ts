@@ -1,4 +1,8 @@
-/** Compares a buyer's requests, orders and subscriptions with the restored chain. */
+/**
+ * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
+ * (docs/spec/reconciliation.md). It compares a buyer's requests, orders and subscriptions with the restored chain. A lost request that is
+ * still wanted becomes a draft, so it can be published again. The corrections are collected in `writes`, and applied later.
+ */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -27,14 +31,20 @@ function factsOf({ version, requestId, salt, pseudonymIndex, buyer, words, terms
   return { version, requestId, salt, pseudonymIndex, buyer, words, terms };
 }
 
-/** Returns a lost request as a draft, on the newest market if its own is lost. With the same salt, every copy of the home gets one id. */
+/**
+ * Turns a lost request into a draft. If its market was lost too, the draft is for the newest market.
+ * The salt is kept, so every copy of the home computes the same request id.
+ */
 function draftOf(home: LocalHome, work: RequestWork): RequestWork {
   const { chain, contracts } = home.network;
   const market = marketOfRequest(home, work) ?? (contracts.tradeMarket as Hex);
   return { ...factsOf(work), state: 'drafted', requestId: tradeRequestId(BigInt(chain.chainId), market, work.buyer, work.salt) };
 }
 
-/** A request that the chain has counts as published, because the outbox may have forgotten its step. */
+/**
+ * Queues the write of a request.
+ * If the chain has the request, it is saved as published, because the home may no longer remember having sent the transaction.
+ */
 function saveRequest({ home, chain, writes }: Comparison, work: RequestWork): void {
   const publishedInBlock = chain.request(work.requestId)?.blockNumber;
   const next: RequestWork = publishedInBlock === undefined ? work : { ...factsOf(work), state: 'published', publishedInBlock };
@@ -53,7 +63,7 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
   saveRequest(comparison, draft);
   if (work.state === 'published') report.requests.push(draft.requestId);
   if (draft.requestId === work.requestId) return;
-  // Received data may name the old request as its origin.
+  // Keep a published request under its old id as closed, because received data may name it as its origin.
   if (work.state === 'published') saveRequest(comparison, { ...work, isClosed: true });
   else writes.push(() => home.documents.remove(requestDocument(work.requestId)));
 }
@@ -80,7 +90,10 @@ async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, Req
   }
 }
 
-/** Stops a subscription whose request was closed, or that a lost one had replaced. The others publish their requests again themselves. */
+/**
+ * Stops each subscription whose request was closed, or that was replaced by a later subscription that the chain has lost.
+ * The remaining subscriptions publish their requests again by themselves.
+ */
 async function compareSubscriptions({ home, chain, writes }: Comparison, works: readonly RequestWork[]): Promise<void> {
   const idsIn = (some: readonly { readonly words: string }[]) => new Set(some.map(({ words }) => orderIn(words)?.subscription?.id));
   const onChain = idsIn(chain.requests({ buyers: home.pseudonyms.map(({ address }) => address) }).items);

@@ -1,4 +1,8 @@
-/** Steps a home's documents back to what the restored chain has. Nothing else may use the home meanwhile. */
+/**
+ * Resets ("steps back") a home's documents after the network was restored from a backup. The restored chain lacks its newest blocks, so the
+ * documents may describe datasets, offers and payments that it does not have. This file compares each kind of document with the chain,
+ * stores a report of what was lost, and then corrects the documents. Nothing else may use the home meanwhile.
+ */
 
 import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts';
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
@@ -15,7 +19,7 @@ import { compareRequests } from './requests.ts';
 
 type SteppedBack = KindsWith<{ afterNetwork: 'stepped-back' }>;
 
-/** The comparison that steps each kind of document back. Each runs once, in this order. */
+/** The function that compares each kind of document with the chain. Each function runs once, in this order. */
 const comparisons = {
   'dataset-': compareOwned,
   'feed-': compareOwned,
@@ -37,14 +41,18 @@ const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (participan
     for (const record of await nameRecords(participant))
       if (record.published !== '') await saveRecord(participant, { ...record, published: 'before a restore' });
   },
-  // Payouts that the chain has lost would otherwise hold back as much of the next earnings.
+  // A delegate, which trades for a member, tracks how much of its earnings it has paid out.
+  // That sum must not exceed its earnings on the restored chain, or it would hold back future earnings.
   async 'payments-'(participant, chain) {
     if (participant.delegate === undefined) return;
     await new Payments(participant, 'earnings').limitTo(chain.prices('to', participant.keysOf(0).account.address).wei);
   },
 };
 
-/** Does nothing unless the loss is prepared. @throws AppError `CHAIN_UNREACHABLE`, `DISK_*` */
+/**
+ * Resets the home's documents to the restored chain. Does nothing unless blocks were lost and the steps in preparation.ts have finished.
+ * @throws AppError `CHAIN_UNREACHABLE`, `DISK_*`
+ */
 export async function stepBack(participant: Participant): Promise<void> {
   const { index, memory, documents } = participant;
   const { tables, head } = await index.tablesDespiteLoss();
@@ -75,7 +83,10 @@ export async function stepBackTrades(home: LocalHome, chain: Comparison['chain']
   for (const write of comparison.writes) await write();
 }
 
-/** Continues an unfinished report, because the documents that were stepped back for it no longer show their loss. */
+/**
+ * Starts a report.
+ * It keeps the findings of an unfinished earlier report, because documents that were already reset no longer show what was lost.
+ */
 function startReport(earlier: Report | undefined, { foundAtMs }: Loss, block: number): Report {
   const empty = { datasets: [], requests: [], offers: [], purchases: [], unwanted: [] };
   const found = earlier?.stepsLeft.length ? structuredClone(earlier) : empty;

@@ -1,4 +1,8 @@
-/** Finds out which of the payments that a restored network has lost were made again, and lists the others. */
+/**
+ * Tracks a buyer's debts after the network was restored from a backup.
+ * The chain may have lost the payment for data that the buyer has already received, either a dataset or a period (one time slice) of a
+ * feed. This file finds out which lost payments have been made again, and lists the rest.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { UnpaidView } from '../../../../operations/reconciliation.ts';
@@ -22,7 +26,10 @@ async function repayments(participant: ReadingHome, lost: readonly LostPayment[]
   return lastRepayments(participant, [lost, revisionsOf(participant).own], () => findRepayments(participant, lost));
 }
 
-/** Returns the paid offer that makes up for each lost payment. An owner that was restored too sells the period as another dataset. */
+/**
+ * Returns, for each lost payment, the paid offer that makes up for it, if any.
+ * A feed's data is matched by its period, because an owner who was also restored sells that period under another dataset id.
+ */
 function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   const paid = new Map<string, IndexedOffer>();
   const keyOf = (owner: string | null, delivery: LostPayment['delivery']) => `${owner} ${delivery?.listing} ${delivery?.period}`;
@@ -62,7 +69,10 @@ export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[
   return [...views.values()].sort((left, right) => (left.startMs ?? 0) - (right.startMs ?? 0));
 }
 
-/** Removes the repaid entries, and returns how many are not repaid. Paying again delivers a deleted period, so it is deleted once more. */
+/**
+ * Removes the lost payments that have been made again, and returns how many are still unpaid.
+ * Paying again also delivers the period again, so a period that the buyer had deleted is deleted once more.
+ */
 export async function clearRepaid(participant: ReadingHome): Promise<number> {
   const lost = await lostPayments(participant);
   const repaid = await repayments(participant, lost);
@@ -72,7 +82,7 @@ export async function clearRepaid(participant: ReadingHome): Promise<number> {
     const work = offer && (await loadPurchase(participant, String(offer.offerId)));
     if (work?.state !== 'ended') continue;
     left--;
-    // The subscription that got a period still needs the entry if another one has paid for it.
+    // If a different subscription has paid for the period, the subscription that first received it still needs this entry.
     if (payment.delivery !== null && !payment.isDeleted && !(await isSameSubscription(participant, payment.offerId, work.offerId)))
       continue;
     if (payment.isDeleted && payment.delivery !== null)

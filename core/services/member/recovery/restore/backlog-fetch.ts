@@ -1,4 +1,8 @@
-/** Fetches the datasets that a restore has left for later. The command and the background work share this code. */
+/**
+ * Downloads the older datasets after a home was restored from its recovery phrase.
+ * The restore fetches only the newest and the needed datasets first, so the home is usable soon.
+ * The rest is the backlog, which this file fetches in batches, either for the restore command or in the background.
+ */
 import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -12,7 +16,10 @@ import { lackingAmong } from './selection.ts';
 import { restoreTermsOf } from './terms.ts';
 
 const FETCHES_AT_ONCE = 4;
-/** A fetcher stops asking a silent node whether a dataset was deleted. So each batch gets a new fetcher. */
+/**
+ * Each batch gets a new `DatasetFetcher`, because a fetcher stops asking a storage node about deletions once that node has failed to
+ * answer.
+ */
 const BATCH_SIZE = 64;
 
 interface BacklogOptions {
@@ -21,7 +28,7 @@ interface BacklogOptions {
   /** Called once for each percent. */
   onProgress(done: number, total: number): void;
   onRestored(datasetId: Hex, result: Awaited<Restored>): void;
-  /** May throw, to end the pass. */
+  /** Called for a dataset that could not be fetched. If it throws, no further datasets are tried. */
   onFailed(datasetId: Hex, error: AppError): Promise<void> | void;
 }
 
@@ -29,7 +36,10 @@ export function isOutage(error: unknown): boolean {
   return isTransient(error) || (isAppError(error) && isTransient(error.cause));
 }
 
-/** Returns a fetcher for a home in use. It restores a dataset's terms of use first, because the dataset can be offered at once. */
+/**
+ * Returns a function that fetches a dataset into a home that is already in use.
+ * It restores the dataset's terms of use first, because the dataset can be offered as soon as it is stored.
+ */
 export function lateFetcher(participant: Participant, signal: AbortSignal | undefined): DatasetFetcher['fetch'] {
   const fetcher = new DatasetFetcher(participant, { signal, prepare: (work) => restoreTermsOf(participant, work) });
   return (keyed) => participant.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
@@ -54,7 +64,10 @@ export async function fetchBacklog(participant: Participant, options: BacklogOpt
   }
 }
 
-/** Returns how many have arrived. Throws only after all fetches have ended, because the caller may then close the home. */
+/**
+ * Fetches one batch, and returns how many datasets have arrived.
+ * It throws only after all fetches have ended, because the caller may then close the home.
+ */
 async function fetchBatch(participant: Participant, batch: readonly Keyed<RecordedDataset>[], options: BacklogOptions): Promise<number> {
   const { signal, except } = options;
   const fetchOne = lateFetcher(participant, signal);
@@ -79,7 +92,10 @@ async function fetchBatch(participant: Participant, batch: readonly Keyed<Record
   return arrived;
 }
 
-/** `total` also counts the datasets that have arrived. */
+/**
+ * Lists the member's datasets up to `lastBlock` that the home still lacks, newest first.
+ * `total` also counts those that have already arrived.
+ */
 async function remainingUpTo(participant: Participant, lastBlock: number): Promise<{ remaining: Keyed<RecordedDataset>[]; total: number }> {
   const remaining: Keyed<RecordedDataset>[] = [];
   let total = 0;

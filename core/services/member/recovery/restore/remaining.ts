@@ -1,4 +1,7 @@
-/** Fetches the datasets that a restore has left for later: in the background, and at once if a call names one (docs/spec/restore.md). */
+/**
+ * Finishes the restore of a home from its recovery phrase (docs/spec/restore.md). The restore postpones older datasets, so the home is
+ * usable soon. This file downloads them in a background task, and downloads a single dataset immediately if an operation needs it.
+ */
 import { hash } from 'node:crypto';
 import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
 import type { AppError } from '../../../../base/app-error.ts';
@@ -15,7 +18,7 @@ import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 
 type Work = MemberEvents['work'];
 
-/** Does nothing if the home has the dataset, or if it is another member's. */
+/** Downloads a postponed dataset now. Does nothing if the home already has the dataset, or if it belongs to another member. */
 export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortSignal): Promise<void> {
   const { index, documents, pseudonyms, keysOf } = member.participant;
   if (await hasDocument(documents, datasetDocument(datasetId))) return;
@@ -33,7 +36,10 @@ export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortS
   if (!result.known) member.changed('datasets');
 }
 
-/** A run of the background task. It fails while a service that may have a dataset is away, so the scheduler repeats it. */
+/**
+ * One run of the background task that downloads all postponed datasets.
+ * It throws while a service that may have a dataset is unreachable, so the scheduler retries it.
+ */
 export async function fetchRemaining(member: Member, signal: AbortSignal): Promise<NextRun> {
   const { participant, host, changed } = member;
   if (!participant.index.status().isCurrent) return RECHECK_MS;
@@ -59,7 +65,7 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
   }
 }
 
-/** Returns the number of datasets that cannot be restored. */
+/** Tries each postponed dataset once, and returns the number that can never be restored. */
 async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fraction: number) => void): Promise<number> {
   const { participant, host } = member;
   let lost = 0;
@@ -75,7 +81,8 @@ async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fracti
         return;
       }
       failure = error;
-      // One node that is away must not hold up the datasets that the others have.
+      // Continue if the key service and any storage node answer, because one unreachable node must not block the datasets that the others
+      // have.
       const { pkg, proxies } = await participant.reachableServices();
       if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
     },

@@ -1,8 +1,8 @@
 /**
- * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. Reports each item that it cannot restore.
- * Invariants: a restore never publishes, buys or pays, and it keeps existing documents.
- * A restore saves a document only after it has all the data and has checked that data against the chain.
- * So an interrupted restore is safe to repeat.
+ * Rebuilds a home's pseudonyms, datasets and trades from its recovery phrase, for example on a new computer.
+ * The data comes from the chain, the storage nodes (proxies) and the key service (PKG). Each item that cannot be restored is reported.
+ * Invariants: a restore never publishes, buys or pays, and it keeps existing documents. It saves a document only after it has all the data
+ * and has checked that data against the chain. So an interrupted restore is safe to repeat.
  */
 
 import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
@@ -172,7 +172,10 @@ async function restoreEssentials(restoration: Restoration): Promise<void> {
   await restoreEach(restoration, 'purchases', history.bought, (keyed) => restoreBought(participant, keyed, signal));
 }
 
-/** Restores the older datasets and deliveries. The background work takes over after an interruption, or if a service is away. */
+/**
+ * Restores the older datasets, and the finished sales of feeds.
+ * The background work takes over after an interruption, or if a service is unreachable.
+ */
 async function restoreOlder(restoration: Restoration): Promise<void> {
   const { participant, options, report, miss } = restoration;
   let pending = 0;

@@ -1,4 +1,8 @@
-/** Chooses what a restore fetches before the home is usable (docs/spec/restore.md). All lists are oldest first. */
+/**
+ * Chooses which datasets and sales are fetched first when a home is restored from its recovery phrase (docs/spec/restore.md).
+ * A long history takes a long time to download, so the home becomes usable once it has the newest items and those that are in use.
+ * The rest follows later. All lists are oldest first.
+ */
 import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
 import { subjectOf } from '../../../../adapters/chain/index/row-codec.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -9,11 +13,12 @@ import { deletionDocuments } from '../../data/datasets/deletion-records.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 
-/** A pseudonym with at most this many datasets is restored whole. */
+/** How many of a pseudonym's newest datasets are fetched first, by default. */
 export const shortHistory = 100;
-/** The newest datasets may have this size on average. */
+/** The average size that is allowed for the newest datasets. If they are larger, fewer of them are fetched first. */
 const DATASET_BYTES = 1_000_000;
 
+/** Splits an owner's recorded datasets into those to restore now and those that can wait. */
 export async function firstDatasets(home: TradingHome, owner: Hex, newest: number): Promise<Record<'now' | 'later', RecordedDataset[]>> {
   const all = await createChainHistory(home.index).records(owner);
   const needed = await datasetsInUse(home, owner);
@@ -35,8 +40,8 @@ export async function lackingAmong({ documents }: TradingHome, records: readonly
 }
 
 /**
- * Returns the datasets of listings, running offers and exclusive sales, which background work and new offers can need at once.
- * All offers of version 1 count, because the index does not know which of them have ended.
+ * Returns the datasets of listings, running offers and exclusive sales, because background work and new offers may need them immediately.
+ * All offers on version 1 of the market count, because the local index of the chain does not know which of them have ended.
  */
 async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
   const { index } = home;
@@ -48,7 +53,10 @@ async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown
   return new Set([...listings, ...items, ...exclusive.items, ...older].map(({ datasetId }) => datasetId));
 }
 
-/** Includes all ended sales of datasets, because they decide what may be offered again. */
+/**
+ * Returns the offers to restore first: all except the ended deliveries of feeds.
+ * Ended sales of ordinary datasets are included, because they decide what may be offered again.
+ */
 export function firstSales({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
   return index.read((tables) => [
     ...tables.offerIds({ owners: [owner], isDelivery: false }),
@@ -56,7 +64,10 @@ export function firstSales({ index }: TradingHome, owner: Hex): Promise<bigint[]
   ]);
 }
 
-/** A running program stores no documents of these sales, so only the command restores them. */
+/**
+ * Returns the ended offers for the deliveries of feeds.
+ * A running program keeps no documents for them, so only the restore command fetches them.
+ */
 export function endedDeliveries({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
   return index.read((tables) => tables.offerIds({ owners: [owner], isDelivery: true, states: marketOutcomes }));
 }

@@ -1,4 +1,7 @@
-/** Recovers the terms of use of restored datasets. Without this step, new offers of those datasets would have no terms. */
+/**
+ * Recovers the terms of use of an owner's datasets when a home is restored from its recovery phrase.
+ * Without this step, new offers of those datasets would have no terms.
+ */
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -30,7 +33,7 @@ export async function restoreTerms(participant: TradingHome, miss: Miss): Promis
   }
 }
 
-/** @throws AppError `CATALOGUE_UNREACHABLE` */
+/** Finds and attaches the terms of use of one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
   const { datasetId, version } = dataset;
   if (version !== 2) return;

@@ -1,4 +1,7 @@
-/** Restores version 2 requests, offers and purchases from the chain. It never publishes, buys or pays, and replaces no document. */
+/**
+ * Rebuilds the local documents of a member's requests, offers and purchases from the chain, when a home is restored from its recovery
+ * phrase. It covers the current market (version 2). It never publishes, buys or pays, and replaces no existing document.
+ */
 import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { say } from '../../../../base/sentence.ts';

@@ -1,4 +1,8 @@
-/** The delegate's side of the copies that it sells. A copy is an ordinary dataset, with its own id, seed and record on the chain. */
+/**
+ * Manages the copies of datasets that a delegate sells. A delegate is a second home that keeps selling for a member while the member's app
+ * is locked, and this code runs there. It copies each dataset that the member grants it, reports on the copies, and deletes them on
+ * request. A copy is an ordinary dataset, with its own id, seed and record on the chain.
+ */
 import { z } from 'zod';
 import { copyTable } from '../../../../adapters/datasets/table-copy.ts';
 import { readTableDocument } from '../../../../adapters/datasets/table-folder.ts';
@@ -23,7 +27,7 @@ const copySchema = z.strictObject({ version: z.literal(1), copyId: hexOfLength(3
 const copyDocument = documentFamily('held-copy-', copySchema);
 const mutexOf = createKeyedQueue<LocalHome>();
 
-/** A copy of the member's dataset `sourceId`, or a part of that copy. */
+/** A copy of the member's dataset `sourceId`, or a part (chosen columns and a time range) of that copy. */
 export interface HeldCopy {
   readonly datasetId: Hex;
   readonly sourceId: Hex;
@@ -41,7 +45,7 @@ export async function heldCopies(participant: LocalHome): Promise<HeldCopy[]> {
   for (const { copyId, sourceId } of copies)
     for (const datasetId of [copyId, ...(parts.get(copyId) ?? []).map(([partId]) => partId)]) {
       const isDeleted = (await loadDeletion(participant.documents, datasetId)) !== undefined;
-      // A crash can leave the record of a dataset that was never added.
+      // Skip a copy whose document was saved, but whose dataset was never added because of a crash.
       if (isDeleted || existing.has(datasetId)) held.push({ datasetId, sourceId, isPart: datasetId !== copyId, isDeleted });
     }
   return held;
@@ -74,6 +78,7 @@ async function makeCopy(participant: LocalHome, { name, folder, lineage }: CopyG
   return copyId;
 }
 
+/** Describes the copies of each original dataset, so the member can update its own records. */
 export async function reportCopies(participant: LocalHome): Promise<CopyReport[]> {
   const reports: CopyReport[] = [];
   for (const [sourceId, held] of Map.groupBy(await heldCopies(participant), (copy) => copy.sourceId)) {

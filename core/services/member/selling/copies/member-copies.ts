@@ -1,6 +1,9 @@
 /**
- * The member's side of the copies that its delegate sells.
- * Invariant: a dataset is marked as on sale before the delegate can read it. The mark goes only after the copies' lineages are stored.
+ * Lets a member give a dataset to its delegate, a second home that sells a copy while the member's app is locked.
+ * This code runs in the member's home, and tracks the copies from the delegate's reports.
+ * A report includes each copy's lineage, the record of where its data came from.
+ * Invariant: a dataset is marked as on sale before the delegate can read it.
+ * The mark is removed only after the lineages of the copies are stored.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -14,11 +17,14 @@ import { savePreviewSent } from '../../market/previews/previews.ts';
 import { reserveForCopy } from '../offers/exclusive-offers.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
-/** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE` */
+/**
+ * Marks a dataset as on sale, and returns what the delegate needs to copy it.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE`
+ */
 export async function grantCopy(participant: TradingHome, datasetId: Hex): Promise<CopyGrant> {
   await requireVersion2Dataset(participant, datasetId);
   await reserveForCopy(participant, datasetId);
-  // This stores its result in the folder, so the delegate need not parse the original file.
+  // Check the units now. The result is stored in the dataset's folder, so the delegate need not parse the original file.
   await (await participant.tables).misreadUnits(datasetId);
   const terms = await termsOfDataset(participant, datasetId);
   return {

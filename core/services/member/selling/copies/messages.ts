@@ -1,4 +1,8 @@
-/** The messages about copies between a member and its delegate (docs/spec/app.md, "Selling while locked"). */
+/**
+ * The messages between a member and its delegate, a second home that sells copies of the member's datasets while the app is locked
+ * (docs/spec/app.md, "Selling while locked").
+ * The member sends a grant to let the delegate copy a dataset, and the delegate reports the state of its copies.
+ */
 import { z } from 'zod';
 import { path } from '../../../../operations/shapes.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
@@ -17,13 +21,13 @@ export const copyGrant = z.strictObject({
 });
 export type CopyGrant = z.infer<typeof copyGrant>;
 
-/** What the delegate has made of one of its member's datasets. */
+/** The delegate's report on its copies of the member's dataset `sourceId`. */
 export const copyReport = z.strictObject({
   sourceId: hexOfLength(32),
-  /** Covers the copies and their parts, including deleted ones. */
+  /** The records of origin of the copies and of the parts cut from them, including deleted ones. */
   lineages: z.array(lineageSchema),
   previews: z.array(listingSchema.shape.preview),
-  /** Whether a listing runs, or an offer has not ended. */
+  /** Whether a copy has an active listing, or an offer that has not ended. */
   isOnSale: z.boolean(),
   isDeleted: z.boolean(),
 });

@@ -1,5 +1,6 @@
 /**
- * Deletes an owner's dataset: first on this computer, then its offers and its catalogue entry, then at the storage nodes.
+ * Deletes an owner's dataset in three stages. A background job removes the local files, then withdraws the offers and the catalogue entry,
+ * and finally asks the storage nodes to delete their copies.
  * Invariants: the deletion's record is saved first, and from then on nothing can use the dataset. Every step is safe to repeat.
  * The nodes are asked only when no offer can open any more, because an offer that nobody can deliver costs the owner its deposit.
  */
@@ -30,14 +31,17 @@ import { awaitedNodes } from './retired-nodes.ts';
 
 /** The pause before the nodes are asked again equals the age of the deletion, within these bounds. */
 const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
-/** A storage node may see a block this much later. Until then it names the deadline of an offer that was just taken back. */
+/**
+ * How far a storage node may lag behind the chain.
+ * Until it sees that an offer was withdrawn, it answers that it must keep the dataset for that offer.
+ */
 const LAG_MS = 1500;
 
-/** Loads on demand. The deletion of a feed's period never needs this module. */
+/** Loaded on demand, because deleting the dataset of a feed's period (one time slice of its readings) never needs this module. */
 const ownListings = () => import('../listings/own-listings.ts');
 
 /**
- * Saves the owner's decision. The agenda's job `deletion` does the rest.
+ * Saves the owner's decision to delete a dataset. The background job `deletion` does the rest.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
  */
 export async function beginDeletion(participant: Participant, datasetId: Hex): Promise<void> {
@@ -49,9 +53,11 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   const work = await requireDataset(participant, datasetId);
   if (work.version === 1) await requireNoVersion1Trade(participant, work);
   const { name, pseudonymIndex } = work;
-  // A period's dataset does not name its feed, so the viewer's summaries of all feeds go. Users rarely delete a period by hand.
+  // A period's dataset does not name its feed, so we delete the data viewer's summaries of all feeds.
+  // That is acceptable, because users rarely delete a period by hand.
   if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
-  // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
+  // Keep the record of where the data came from.
+  // A buyer's exclusive right outlasts the dataset, and a watched folder must still recognise the imported file.
   await saveDerivedLineage(participant, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
 }
@@ -89,7 +95,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
       deletion = { ...deletion, nodes: await deleteAtNodes(participant, deletion, sent, signal) };
     }
   } else if (!deletion.isUnlisted) {
-    // A dataset that was never recorded has a listing if its copy without the original file is for sale.
+    // Even a dataset that was never recorded can have a listing, if a copy of it without the original file is for sale.
     const listings = await (await ownListings()).listingsOf(participant, datasetId);
     if (listings.length > 0) await unlist(participant, deletion);
   }
@@ -117,14 +123,15 @@ async function deleteLocally({ participant, agenda, changed }: Member, deletion:
   const { datasetId } = deletion;
   const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
-  // A share sells a part, which outlasts this dataset. Its end must not wait for the network.
+  // Store the end of the dataset's listings and shares now, without waiting for the network.
+  // A share delivers a separate part of the dataset, which would otherwise stay available.
   if (!deletion.ofFeed) await (await ownListings()).storeEndsOf(participant, datasetId);
 
   // Offers stop first, because the job of an offer can start the job of its dataset.
   for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
     await agenda.remove({ kind: 'offer', id: offerId });
   await agenda.remove({ kind: 'dataset', id: datasetId });
-  // Only the chain knows whether a draft with a grant has become an offer.
+  // Remove only early drafts. A draft whose key has reached the storage nodes may already be an offer, which only the chain can show.
   for (const { offerId, state } of await unendedSales(participant, datasetId))
     if (state === 'drafted' || state === 'proved') await documents.remove(saleDocument(offerId));
 
@@ -147,7 +154,8 @@ async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: D
     await withdrawEntry(participant, { datasetId, pseudonymIndex, owner });
     return true;
   } catch (error) {
-    // The other nodes need not wait. A node drops the entry with the dataset, and one that has not confirmed causes another attempt.
+    // The deletion can continue at the reachable nodes.
+    // A node drops the catalogue entry together with the dataset, and a node that has not confirmed is asked again.
     if (isAppError(error, 'CATALOGUE_UNREACHABLE') || isAppError(error, 'STORAGE_NODES_TOO_FEW')) return false;
     throw error;
   }
@@ -158,7 +166,7 @@ async function requireNoVersion1Trade(participant: Participant, { datasetId, nam
   const first = await participant.version1;
   const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
   const trades = ((await first?.views.trades()) ?? []).filter((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
-  // The record of a trade that has ended on the chain can catch up only while the dataset exists.
+  // Update the local records of trades that have ended on the chain, which is possible only while the dataset exists.
   for (const { offerId: id } of trades.filter(isOver)) await first?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
   const running = trades.find((trade) => !isOver(trade));
   if (running === undefined) return;

@@ -1,4 +1,7 @@
-/** Handles the operations that rename, archive and delete data. */
+/**
+ * Handles the operations with which an owner renames, archives or deletes a dataset, and with which a buyer deletes received data.
+ * A dataset can be deleted together with its parts, the datasets that were cut from it.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
@@ -36,7 +39,7 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
     'received.delete': async ({ offerId }) => {
       const first = await participant.version1;
       const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
-      // This needs no network, so the chain's state is not required even for a command.
+      // Deleting received data must work offline, so the offer is looked up without requiring the chain, even for a command.
       await deleteReceived(participant, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};
@@ -44,6 +47,7 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
   };
 }
 
+/** Previews a deletion: the dataset's parts, the number of open offers, and how long the storage nodes must keep the data for buyers. */
 async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
   const ids = new Set(await partsOf(participant, datasetId));
   const works = (await datasets(participant)).filter((work) => ids.has(work.datasetId));
@@ -74,7 +78,7 @@ async function deleteDataset(
 
   const runDeletion = async (id: Hex): Promise<DeletionView> => {
     const job = { kind: 'deletion', id } as const;
-    // The deletion has begun and continues, so a blocking error is part of the response.
+    // The deletion has begun and will continue later, so an error is returned in the response instead of being thrown.
     const blockingError = await agenda.attend(job, caller).then(
       () => blockingErrorOf(member, job),
       (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),

@@ -1,4 +1,7 @@
-/** Decides how long a deletion waits for retired storage nodes, which may be switched off for good. */
+/**
+ * Decides which storage nodes the deletion of a dataset must still wait for. Normally every node has to confirm it.
+ * But a retired node, which was removed from the network, may be switched off permanently, so the deletion gives up on it after 30 days.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { singleDocument } from '../../../../sharing/documents.ts';
@@ -7,7 +10,7 @@ import type { LocalHome } from '../../home/ports.ts';
 
 const GIVE_UP_MS = 30 * 24 * 3_600_000;
 
-/** For each signing key, since when that retired node has accepted no deletion. */
+/** The time since which each retired node has accepted no deletion, by the node's signing key. */
 const failingSchema = z.strictObject({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });
 const failingDocument = singleDocument('failing-nodes', failingSchema);
 
@@ -18,7 +21,7 @@ const hasFailed = (node: Nodes[number]) => node.retired && !hasAccepted(node);
 
 /**
  * Returns the nodes that a deletion must ask again. All deletions of a home share one timeout for each retired node.
- * Otherwise each period of a feed would wait 30 days for that node, even years after its company has left.
+ * Otherwise each of a feed's many deletions would wait 30 days for that node, even years after its company has left.
  */
 export async function awaitedNodes(
   { documents, clock }: Pick<LocalHome, 'documents' | 'clock'>,
@@ -26,13 +29,13 @@ export async function awaitedNodes(
   nodes: Nodes,
   trustedMs: number,
 ): Promise<Nodes> {
-  // An earlier confirmation does not show that the node still runs.
+  // Ignore the nodes that confirmed in an earlier attempt, because that does not show that they still run.
   const asked = nodes.filter(
     (node) => !before.nodes.some(({ signingKey, state }) => signingKey === node.signingKey && state === 'deleted'),
   );
   const known = (await documents.load(failingDocument))?.sinceMs ?? {};
   const sinceMs = { ...known };
-  // Only an accepted request shows that this computer is online, and that its clock is right.
+  // Count failures only if some node has accepted the request. That shows that this computer is online, and that its clock is right.
   for (const node of asked.some(hasAccepted) ? asked : [])
     if (hasFailed(node)) sinceMs[node.signingKey] ??= clock.nowMs();
     else delete sinceMs[node.signingKey];

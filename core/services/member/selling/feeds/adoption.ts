@@ -1,6 +1,8 @@
 /**
- * Adopts the datasets of a feed that its documents do not name, before the feed closes or offers a period (rule O8). A crash can leave one.
- * After a restored backup, the chain has the records that the original home made later. Their periods must not close again.
+ * Repairs a feed's list of periods after a crash, or after the home was restored from a backup.
+ * A feed sells readings in time slices called periods, and "closing" a period turns its readings into a dataset.
+ * A crash can leave a dataset that no period refers to, and a backup lacks the datasets that were recorded later.
+ * This file attaches such datasets to their periods before the feed closes or offers anything, so no period is closed twice (rule O8).
  */
 import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -25,7 +27,11 @@ interface AdoptionContext {
   readonly onRestored: () => Promise<void>;
 }
 
-/** Returns false if the data of a record could not be fetched. Its period is closed then, and not for sale. @throws AppError `CHAIN_*` */
+/**
+ * Attaches all of the feed's unlinked datasets to their periods. Returns false if a recorded dataset could not be fetched.
+ * Its period then counts as closed, but is not for sale.
+ * @throws AppError `CHAIN_*`
+ */
 export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
   const { member, feed, closed } = context;
   const { documents, index, keysOf } = member.participant;
@@ -57,7 +63,8 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
     const known = await closed.get(period);
     if (known?.replaced !== undefined) await deletePeriodDataset(member, known.replaced);
     if (known?.datasetId === datasetId) continue;
-    // A crash has interrupted the closing. The journal still has the readings, and the dataset has never left the home.
+    // A crash interrupted the closing of this period.
+    // The dataset is safe to delete, because it was never uploaded, and the source still has the readings.
     if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);
     else await adopt(context, period, datasetId);
   }
@@ -72,7 +79,7 @@ async function fetchRecorded(context: AdoptionContext, period: number, record: R
   const earlier = await closed.get(period);
   // The period is off sale until its data is here. An older copy in the home must not be encrypted a second time.
   if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...emptyPeriod(member, period), ...earlier, datasetId, reason });
-  // The original home has added late readings after its backup, and buyers may have that table.
+  // After the backup was made, the original home rebuilt this period with late readings. Buyers may have that dataset, so it replaces ours.
   else await closed.replace({ ...emptyPeriod(member, period), datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
   await eraseDataset(participant, datasetId, { isUnused: false });

@@ -1,4 +1,8 @@
-/** What a feed's plan suggests and warns of: the completeness to promise, and the interval that makes tidy rows. */
+/**
+ * Computes suggestions and warnings for an owner who sets up a feed. A feed sells a machine's readings in periods, such as hours, and
+ * promises buyers how complete each period is. From past readings, this file suggests the coverage and the longest gap to promise. It also
+ * suggests a fixed interval for the rows if the table would otherwise be too large or have many empty cells.
+ */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { READINGS_MAX } from '../../../../dataset/readings/readings.ts';
 import { CELLS_MAX } from '../../../../dataset/readings/table-of-readings.ts';
@@ -12,7 +16,7 @@ import { cellInterval, type Rate } from './rates.ts';
 
 const COVERAGES = [95, 90, 80, 70, 50];
 const GAP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240];
-/** A suggested gap lets two readings in a row get lost. */
+/** A suggested gap is at least this many intervals long, so two consecutive readings may be lost without breaking the promise. */
 const GAP_INTERVALS = 3;
 const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, place) => 1000 * (place + 1))];
 /** The series count as having different times if there are more rows than this for each reading of the fastest one. */
@@ -54,6 +58,7 @@ export function suggestedPromise(
   };
 }
 
+/** Suggests a fixed interval for the rows, and how to combine the readings within it. Returns null if none is needed or none fits. */
 export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
   const { periodSeconds, zone } = layout.cadence;
   const fastest = layout.rates.reduce((best, rate) => (readingsPerMs(rate) > readingsPerMs(best) ? rate : best));
@@ -66,7 +71,7 @@ export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
   const lengths = ROW_LENGTHS_MS.filter((ms) => ms >= leastMs && isRowLength(ms, periodSeconds, zone)).slice(0, 4);
   const ms = lengths.find((length) => fillsRows(fastest, length)) ?? lengths[0];
   if (ms === undefined) return null;
-  // With one reading in each interval, `last` changes no value.
+  // If each interval holds only one reading, `last` keeps the values unchanged.
   return { ms, take: TOLERANCE * ms <= cycleMs ? 'last' : 'mean', why };
 }
 
@@ -86,7 +91,10 @@ function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layou
   return say`The series have different times, so a period would have about ${rows} rows for ${cycles} cycles, with many empty cells.`;
 }
 
-/** A few irregular readings close together say little, so they count for at least a minute. */
+/**
+ * Estimates the rate of a series.
+ * Irregular readings are spread over at least a minute, because a short burst would suggest too high a rate.
+ */
 function readingsPerMs({ timesMs, intervalMs }: Rate): number {
   return intervalMs === null ? timesMs.length / Math.max(60_000, (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0)) : 1 / intervalMs;
 }
@@ -100,7 +108,10 @@ function rowsPerReading(rates: readonly Rate[], fastest: Rate): number {
   return rows.size / Math.max(1, ...series.map(({ length }) => length));
 }
 
-/** Readings that jitter around the borders of the intervals put two into one row, and leave the next one out. */
+/**
+ * Whether rows of `rowMs` would be filled evenly.
+ * If readings jitter around the borders of the rows, two can fall into one row and leave the next one empty.
+ */
 function fillsRows({ timesMs, intervalMs, reportsChanges }: Rate, rowMs: number): boolean {
   if (intervalMs === null || reportsChanges) return true;
   const rows = new Set(timesMs.map((time) => Math.floor(time / rowMs)));

@@ -1,4 +1,8 @@
-/** Checks what an owner chooses for a feed, and turns it into columns and a cadence. */
+/**
+ * Validates the settings that an owner chooses for a feed, which sells a machine's readings in fixed periods, such as hours.
+ * Each chosen series (the readings of one sensor) becomes a column.
+ * The period's length, its time zone and the interval between rows together form the feed's cadence.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -18,7 +22,7 @@ import { deadlineMs, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../
 import { type Cadence, DAY_SECONDS, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { FeedColumn } from './records.ts';
 
-/** The limits of the table format, for a text in JSON. */
+/** The table format's size limits for a title and a unit, measured as JSON strings. */
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
 
@@ -75,7 +79,7 @@ export function columnsOf(
 }
 
 export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
-  // A journal reports arrivals by the minute.
+  // Periods must be whole minutes, because a source's journal of readings reports new readings by the minute.
   if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
     throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
   const read = typed === undefined ? undefined : readZone(typed);
@@ -91,7 +95,10 @@ export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice
   return { periodSeconds, zone, every: every ?? null };
 }
 
-/** The default is the first whole period in the journal. If the series have no readings, it is the current period. */
+/**
+ * Returns the number of a feed's first period: the one that contains `fromMs`, if that is given.
+ * The default is the first whole period that has readings, or the current period if there are none.
+ */
 export function firstPeriodOf(cadence: Cadence, fromMs: number | undefined, chosen: readonly SeriesSummary[], nowMs: number): number {
   if (fromMs !== undefined && (fromMs < 0 || fromMs > nowMs + 366_000 * DAY_SECONDS))
     throw invalidChoice('The first period must lie between 1970 and a year from now.');
@@ -102,7 +109,10 @@ export function firstPeriodOf(cadence: Cadence, fromMs: number | undefined, chos
   return firstMs - periodRange(cadence, period).fromMs < 60_000 ? period : period + 1;
 }
 
-/** Refuses a deadline that the feed could not meet even without an outage. */
+/**
+ * Checks the promise to record each period on the chain within a deadline.
+ * Refuses a deadline that the feed could not meet even without an outage.
+ */
 export function checkDeadline(choice: FeedChoice, cadence: Cadence, firstPeriod: number, nowMs: number): void {
   const { recordWithinSeconds } = choice;
   if (recordWithinSeconds === undefined) return;

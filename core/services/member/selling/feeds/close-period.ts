@@ -1,6 +1,9 @@
 /**
- * Stores the table of a period: when it first closes, and again after late readings (docs/spec/feeds.md#late-readings).
- * Invariant: a period whose upload has begun never changes. One write of its document switches it from the old dataset to the new one.
+ * Closes a period of a feed, such as one hour of a machine's readings.
+ * Closing builds a table from the source's journal of readings, and stores it as a dataset that can be sold.
+ * If readings arrive late, the period can close again with a new dataset (docs/spec/feeds.md#late-readings).
+ * Invariant: a period whose upload has begun never changes.
+ * A single write of the period's document switches it from the old dataset to the new one.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
@@ -22,13 +25,13 @@ interface ClosingContext {
   readonly journal: JournalReader;
   readonly feed: StoredFeed;
   readonly promised: PeriodPromise;
-  /** The table gets the readings before this position. */
+  /** A position in the journal. Only readings that arrived before it go into the table. */
   readonly cursor: Cursor;
 }
 
 /**
- * Returns the period's new table, null if the period stays as it is, or `incomplete` if it stays open to wait for readings.
- * After an error, a dataset may be left over.
+ * Closes a period, and returns its new table. Returns null if nothing changes, or `incomplete` if the period stays open to wait for missing
+ * readings. An error may leave an unused dataset behind.
  */
 export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | 'incomplete' | null> {
   const { member, closed, journal, feed, promised, cursor } = context;
@@ -39,7 +42,10 @@ export async function closePeriod(context: ClosingContext, period: number): Prom
   return made;
 }
 
-/** Whether a period of a feed without conditions only lacks readings, and has time left to get them. */
+/**
+ * Whether a period should stay open, because its only flaw under the buyer's template is missing readings, and the wait for them has not
+ * ended. This applies only to feeds that promise no conditions.
+ */
 export async function awaitsReadings(
   feed: Pick<StoredFeed, 'columns' | 'cadence' | 'template' | 'unpromised'>,
   table: MadeTable,
@@ -50,18 +56,20 @@ export async function awaitsReadings(
   return resultOf(await checkTemplate(readableTable(table), feed.template, period, listedAdaptions(feed).absent ?? [])) === 'incomplete';
 }
 
+/** Rebuilds a closed period with its late readings. Returns null if the period must keep its present dataset. */
 async function closeAgain(context: ClosingContext, period: number): Promise<PeriodTable | null> {
   const { member, selling, closed, journal, feed, promised, cursor } = context;
   const earlier = await closed.get(period);
   if (earlier === undefined || !(await closed.takesLateReadings(feed, period))) return null;
   const before = await periodTable(journal, feed, promised, period, earlier.tableCursor ?? earlier.cursor);
   const { columns } = await closed.check(period, promised);
-  // The journal must still have the earlier readings. Its retention, the reset of a series or a restored backup can remove them.
+  // Rebuild only if the journal still has all readings of the earlier table.
+  // They may have expired, or been lost through the reset of a series or a restored backup.
   if (!before?.table || columns.some(({ values }, position) => values > (before.check.columns[position]?.values ?? 0))) return null;
 
   const made = await periodTable(journal, feed, promised, period, cursor);
   if (!made?.table || (earlier.late === 0 && isDeepStrictEqual(made.table, before.table))) return null;
-  // The retention counts from the first closing.
+  // Keep the time of the first closing, because it decides when the period is deleted.
   const next = { ...(await withDataset(context, period, made)), closedAtMs: earlier.closedAtMs };
   if (await selling.betweenRounds(() => closed.replace(next))) return made;
   if (next.datasetId !== null) await deletePeriodDataset(member, next.datasetId);

@@ -1,4 +1,9 @@
-/** Manages a feed's closed periods and their datasets. Invariant: a period's document is saved after its dataset, and removed after it. */
+/**
+ * Manages the closed periods of a feed. A feed sells a machine's readings in periods, such as hours, and a period is closed once its table
+ * is stored as a dataset. This file checks each period against the conditions in the feed's listing, caches the result (the verdict), and
+ * picks the periods to offer to a subscriber. Subscribers may be on different versions of the listing, with different conditions.
+ * Invariant: a period's document is saved after its dataset, and removed after it.
+ */
 
 import { createHash } from 'node:crypto';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
@@ -29,7 +34,10 @@ export function periodName({ name, cadence }: StoredFeed, period: number): strin
   return `${name} ${new Date(periodRange(cadence, period).fromMs).toISOString().slice(0, 16)}Z`;
 }
 
-/** Stores a dataset that lists leave out. It has no lineage, because it is never sold exclusively. */
+/**
+ * Stores a feed's table as a dataset that the lists of datasets hide.
+ * It needs no lineage (the record of where its data came from), because it is never sold exclusively.
+ */
 export async function addFeedDataset(participant: LocalHome, work: DatasetWork, table: MadeTable): Promise<Hex> {
   const tables = await participant.tables;
   await tables.writeTable(work.datasetId, table, {});
@@ -38,7 +46,7 @@ export async function addFeedDataset(participant: LocalHome, work: DatasetWork, 
   return work.datasetId;
 }
 
-/** Versions with the same conditions share their verdicts. */
+/** Returns the key under which a verdict is cached. Versions of the listing with the same conditions get the same key. */
 export function verdictKey({ conditions, sampling }: PeriodPromise): string {
   return createHash('sha256')
     .update(JSON.stringify([conditions.slots, sampling]))
@@ -50,17 +58,26 @@ export function verdictOf({ miss, columns }: Pick<PeriodCheck, 'miss' | 'columns
   return { reason: miss, ...summaryOf(columns) };
 }
 
-/** A period is `pending` while it has no record, and no block is later than its deadline. */
+/**
+ * Whether a period was recorded on the chain by its deadline.
+ * It is `pending` while it has no record and no block is later than the deadline.
+ */
 export type Timing = 'in-time' | 'pending' | 'overdue';
 
 export class ClosedPeriods extends PeriodDocuments {
   readonly #member: Member;
   readonly #listingId: Hex;
-  /** For each version, the periods that it cannot sell. They stay due, so without this cache every round would read them again. */
+  /**
+   * For each set of conditions, the periods that cannot be sold under it.
+   * Nobody ever buys them, so without this cache every round of offers would read them again.
+   */
   readonly #unfit = new Map<string, Set<number>>();
-  /** For each subscriber, what it had not bought when the periods last changed. A round then need not walk the whole retention. */
+  /**
+   * Caches, for each subscriber, the periods that it had not bought when the list of periods last changed.
+   * A round of offers then need not scan all stored periods.
+   */
   readonly #unbought = new WeakMap<Wanted['bought'], { readonly of: readonly number[]; readonly periods: readonly number[] }>();
-  /** Views and offers store verdicts while the feed counts late readings and removes periods. */
+  /** Orders the writes, because views and offers store verdicts while the feed counts late readings and removes periods. */
   readonly #mutex = createQueue();
 
   constructor(member: Member, listingId: Hex) {
@@ -69,7 +86,10 @@ export class ClosedPeriods extends PeriodDocuments {
     this.#listingId = listingId;
   }
 
-  /** Reads a period's table. Without a readable one, the result has no columns, and `miss` says why if that is known. */
+  /**
+   * Checks a period's table against the promised conditions.
+   * If there is no readable table, the result has no columns, and `miss` gives the reason if it is known.
+   */
   async check(period: number, promised: PeriodPromise): Promise<Omit<PeriodCheck, 'known'>> {
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId) return { miss: null, columns: [] };
@@ -81,7 +101,9 @@ export class ClosedPeriods extends PeriodDocuments {
     }
   }
 
-  /** Tells whether a period meets one version's conditions. Its table is read once for each set of conditions. */
+  /**
+   * Returns whether a period meets the conditions of one version of the listing. The table is read only once for each set of conditions.
+   */
   async verdict(period: number, promised: PeriodPromise): Promise<Verdict> {
     const key = verdictKey(promised);
     const { reason = null, verdicts, datasetId } = (await this.get(period)) ?? {};
@@ -100,7 +122,10 @@ export class ClosedPeriods extends PeriodDocuments {
     return verdict;
   }
 
-  /** Compares the periods' records with their deadlines, as far as the index knows the chain. Returns no entries without a deadline. */
+  /**
+   * Returns whether each period was recorded in time, according to the local index of the chain.
+   * The result is empty if the feed has no deadline.
+   */
   async timings(feed: DeadlinePromise, periods: readonly number[]): Promise<Map<number, Timing>> {
     const timings = new Map<number, Timing>();
     if (feed.recordWithinSeconds === undefined) return timings;
@@ -163,7 +188,10 @@ export class ClosedPeriods extends PeriodDocuments {
     return addFeedDataset(participant, feed.sealedData ? { ...work, sealed: { listingSalt: feed.salt, period } } : work, table);
   }
 
-  /** Returns the periods to offer to a subscriber, oldest first. Each meets its version's conditions (O9) and the deadline (O11). */
+  /**
+   * Returns the periods to offer to a subscriber, oldest first.
+   * Each meets the conditions of the subscriber's version of the listing (rule O9), and was recorded by the feed's deadline (rule O11).
+   */
   async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count, narrower }: Wanted): Promise<StockItem[]> {
     const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
@@ -189,7 +217,7 @@ export class ClosedPeriods extends PeriodDocuments {
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
       const timing = (await this.timings(feed, [period])).get(period) ?? 'in-time';
       if (timing === 'overdue') unfit.add(period);
-      // A subscriber gets its periods in order, also if a later record is quicker.
+      // Stop at a period that is still being recorded, so the subscriber gets its periods in order even if a later one was recorded sooner.
       if (timing === 'pending' && this.#member.agenda.view({ kind: 'dataset', id: datasetId })?.error === null) break;
       if (timing !== 'in-time') continue;
       // A period that closed before a column was added lacks that column. An offer that claimed it would lose the deposit.

@@ -1,4 +1,8 @@
-/** Chooses which value of an interval each column takes, and warns of a useless mean (docs/spec/feeds.md#a-rule-for-each-column). */
+/**
+ * A feed can reduce a machine's readings to one row per interval. Each column then has a rule (`take`) that picks the interval's mean,
+ * minimum, maximum or last value. The mean of a counter, a code or a state is useless, so this file detects these roles, and switches to
+ * `last` or warns the owner (docs/spec/feeds.md#a-rule-for-each-column).
+ */
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type ColumnRole, roleByName, roleByValues, roleOf } from '../../../../dataset/column-role.ts';
 import { type JournalReader, numberOfReading, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
@@ -7,11 +11,14 @@ import { invalidChoice } from './choice.ts';
 import { readIfPossible } from './rates.ts';
 import type { FeedColumn } from './records.ts';
 
-/** A series is read further back while its role is undecided, because a meter rests at night and an error is rare. */
+/**
+ * The growing time windows in which a series is examined.
+ * We read further back while its role is undecided, because a meter rests at night and an error code is rare.
+ */
 const WINDOW_MINUTES = [3, 30, 300, 3000];
-/** The next window is ten times as long, so it is read only after fewer readings than this. */
+/** Each window is ten times as long as the one before, so it is read only if the previous one held fewer readings than this. */
 const READINGS_MAX = 50_000;
-/** Only a very slow series needs more than two days. */
+/** A last, even longer window, for very slow series that have fewer than `readings` readings so far. */
 const SLOW = { minutes: 30_000, readings: 20 };
 
 /** Infers the role of each column from its name and its newest readings. */
@@ -51,8 +58,9 @@ export const rolesByName = (columns: readonly FeedColumn[]): ColumnRole[] =>
   columns.map((column) => (column.kind === 'number' ? roleOf(column) : 'measurement'));
 
 /**
- * A column without its own rule takes `last` instead of the mean, if its name or unit agrees with its role.
- * The values alone give only a suggestion, because a temperature can rise for hours too.
+ * Assigns each column its rule, and returns warnings and suggestions.
+ * For a counter, code or state, `last` replaces a default mean if the column's name or unit confirms that role.
+ * If only the values show the role, `last` is merely suggested, because a temperature can also rise for hours.
  * @throws AppError `FEED_INVALID`
  */
 export function withRules(chosen: readonly FeedColumn[], every: Cadence['every'], roles: readonly ColumnRole[]) {
@@ -78,7 +86,7 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
   return { columns, warnings, suggestedTakes };
 }
 
-/** Warns of the columns to which an earlier release gave the mean. */
+/** Warns of counters, codes and states that use the mean because an earlier release created their feed. */
 export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['every']): LocalizedText[] {
   if (every?.take !== 'mean') return [];
   return rolesByName(columns).flatMap((role, place) => {

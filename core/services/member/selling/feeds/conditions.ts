@@ -1,4 +1,8 @@
-/** Turns what an owner promises into conditions (docs/spec/feeds.md). They use only facts that the circuits prove. */
+/**
+ * Translates an owner's promise for a feed into conditions that each period of readings must prove (docs/spec/feeds.md).
+ * The owner can promise value ranges, a minimum of rows, a longest gap, and a coverage (the percentage of expected readings).
+ * The conditions consist of slots, one per column, whose claims set bounds on statistics that the zero-knowledge circuits can prove.
+ */
 
 import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -14,15 +18,15 @@ import { invalidChoice } from './choice.ts';
 import { cellInterval, type Rate } from './rates.ts';
 import type { FeedColumn, StoredFeed } from './records.ts';
 
-/** A feed's table, with the rate of each series. */
+/** The shape of a feed's table, with the sampling rate of each series. */
 export interface Layout extends Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'> {
   readonly rates: readonly Rate[];
 }
 
-/** The time takes one slot. */
+/** How many columns can have conditions, apart from the time column, which always uses one slot. */
 const SERIES_MAX = SLOTS_MAX - 1;
 
-/** @throws AppError `FEED_INVALID` */
+/** Returns the conditions for the feed's listing, and the sampling intervals if a coverage is promised. @throws AppError `FEED_INVALID` */
 export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing, 'conditions' | 'sampling'> {
   const { between, minRows, coverage, maxGapSeconds } = promise;
   const { columns, cadence, rates } = layout;
@@ -54,7 +58,10 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
   return { conditions: requirement(rows, slots), sampling: { coverage, intervalsMs, minRows } };
 }
 
-/** Returns the columns whose coverage the conditions have room for. Those with a range come first. Proofs count no texts. */
+/**
+ * Returns the columns whose coverage is proved. Slots are limited, so columns with a promised range come first.
+ * Text columns are omitted, because proofs cannot count their values.
+ */
 export function countedColumns({ between }: Pick<FeedPromise, 'between'>, columns: readonly FeedColumn[]): FeedColumn[] {
   const numbers = columns.filter(({ kind, series }) => kind === 'number' && series !== null);
   const ranged = between.flatMap(({ title }) => numbers.filter((column) => plain(column.title) === plain(title)));
@@ -80,7 +87,10 @@ function needsInterval(what: LocalizedText) {
   return invalidChoice(what, say`Leave this promise out, or start a feed with one row for each interval (--every).`);
 }
 
-/** `longestGap` covers only the time between rows. `span` limits what is missing at the start and the end together. */
+/**
+ * Returns the claims for a promised longest gap.
+ * `longestGap` covers only the time between rows, so `span` also limits the total time missing at the period's start and end.
+ */
 function gapClaims(seconds: number, layout: Layout): Claim[] {
   const { columns, cadence, rates } = layout;
   const rowMs = rowInterval(rates.map((rate) => cellInterval(rate, cadence)));

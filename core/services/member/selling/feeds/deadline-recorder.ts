@@ -1,6 +1,7 @@
 /**
- * Records each period of a feed before the feed's deadline (rule O10), and finds the periods that have missed it.
- * The chain alone says which periods are in time, so neither a restored backup nor a wrong clock changes that.
+ * A feed sells readings in periods, such as hours, and can promise to record each period on the chain within a deadline. That shows buyers
+ * how early the data existed. This file starts those recordings (rule O10), and notifies the owner if a period misses its deadline. Only
+ * the chain decides whether a period is in time, so neither a restored backup nor a wrong clock can change that.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { listed, say } from '../../../../base/sentence.ts';
@@ -13,7 +14,7 @@ import type { Selling } from '../listings/listings.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';
 
-/** A failed record gets several attempts, even under the shortest deadline. */
+/** The pause before a failed recording is retried. It allows several attempts even under the shortest deadline. */
 const RETRY_MS = 2 * 60_000;
 
 const jobOf = (id: Hex) => ({ kind: 'dataset', id }) as const;
@@ -24,7 +25,7 @@ export class Recorder {
   readonly #closed: ClosedPeriods;
   /** The periods to check, each with the dataset that is being recorded. */
   readonly #pending = new Map<number, Hex | null>();
-  /** Newest first. */
+  /** The versions of the feed's listing, newest first. */
   #versions: readonly Listing[] = [];
 
   constructor(member: Member, selling: Selling, closed: ClosedPeriods) {
@@ -50,12 +51,15 @@ export class Recorder {
     this.#pending.set(period, null);
   }
 
-  /** Returns the progress for the feed to store. Call it only after the adoption (O8), or a period could be recorded twice. */
+  /**
+   * Starts the recordings that are due, and returns the progress for the feed to store. Call it only after the feed has adopted the records
+   * that the chain already has (adoption.ts, rule O8). Otherwise a period could be recorded twice.
+   */
   async reconcile(feed: StoredFeed, versions: readonly Listing[]): Promise<StoredFeed['recording']> {
     const { participant, agenda, changed } = this.#member;
     const { cadence, recordWithinSeconds = 0, recording } = feed;
     const dueFrom = recording?.dueFrom ?? 0;
-    // After a start, and under new conditions, each period that may still have time is checked.
+    // After the program starts, and after each new version of the listing, check every period whose deadline may not have passed.
     if (versions.length !== this.#versions.length) for (const period of this.#closed.numbers) if (period >= dueFrom) this.add(period);
     this.#versions = versions.toReversed();
 
@@ -84,7 +88,10 @@ export class Recorder {
     return { dueFrom: Math.max(dueFrom, periodAt(cadence, 1000 * (blockSeconds - recordWithinSeconds) - 1)), isOverdue };
   }
 
-  /** Returns the period's dataset if it meets the conditions of any version, because a subscriber may stay on each of them. */
+  /**
+   * Returns the period's dataset if it meets the conditions of any version of the listing, because subscribers may still be on older
+   * versions.
+   */
   async #datasetForSale({ cadence }: StoredFeed, period: number): Promise<Hex | null> {
     if (isSkipped(this.#versions, period)) return null;
     const datasetId = (await this.#closed.get(period))?.datasetId;
@@ -94,7 +101,10 @@ export class Recorder {
     return null;
   }
 
-  /** The job is never stored. In a restored backup, it would run before the adoption. */
+  /**
+   * Starts the job that records a period, or restarts it after a failure.
+   * The job is never saved to disk, because in a restored backup it would run before the feed has adopted the chain's records.
+   */
   async #record(period: number, datasetId: Hex): Promise<void> {
     const { agenda, participant } = this.#member;
     const job = agenda.view(jobOf(datasetId));

@@ -1,6 +1,9 @@
 /**
- * Runs one feed: closes its periods when they are due, supplies its listing, and deletes old periods.
- * Invariants: a period closes only after the feed has adopted what the chain has. All changes run one at a time.
+ * The background task of one feed, which sells a machine's readings in periods, such as hours.
+ * It follows the source's journal of readings, and "closes" each period when it is due, by storing its table as a dataset.
+ * It hands closed periods to the feed's listing for sale, and deletes them after the retention time.
+ * Invariants: a period closes only after the feed has adopted the periods that the chain already has (see adoption.ts).
+ * All changes run one at a time.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -31,7 +34,10 @@ export interface FeedPorts {
   readonly selling: Selling;
 }
 
-/** The pause before the feed tries again to fetch the data of a record. It is also how often a quiet feed frees its journal. */
+/**
+ * The pause before an incomplete adoption is retried.
+ * It is also how often an idle feed lets its source drop readings that it no longer needs.
+ */
 const SLOW_MS = 10 * 60_000;
 /** The longest pause between two steps. */
 const POLL_MS = 10_000;
@@ -46,7 +52,7 @@ export class Feed {
   readonly task: Task;
   readonly closed: ClosedPeriods;
   readonly open: OpenPeriods;
-  /** Only a feed with a deadline has one. */
+  /** Records each period on the chain in time. Only a feed with a deadline has a recorder. */
   readonly recorder: Recorder | undefined;
   readonly #clockWatch: ClockWatch;
   readonly #ports: FeedPorts;
@@ -88,7 +94,7 @@ export class Feed {
     return this.#stored;
   }
 
-  /** What the newest version promises. */
+  /** The conditions that the newest version of the listing promises. */
   get promised(): PeriodPromise {
     return { ...newestListing(this.#listing), cadence: this.#stored.cadence };
   }
@@ -97,7 +103,7 @@ export class Feed {
     return this.#calendar;
   }
 
-  /** Whether the owner has chosen that this paused period never leaves. */
+  /** Whether this period fell into a pause that the owner has chosen to skip, so it is never sent. */
   isSkipped(period: number): boolean {
     return isSkipped(this.#skipping, period);
   }
@@ -107,7 +113,7 @@ export class Feed {
     this.task.start();
   }
 
-  /** Finds the open periods for a view, unless the background task runs and does so. */
+  /** Updates the open periods for a view. Does nothing if the background task is running, because that task updates them. */
   async refresh(): Promise<void> {
     if (this.#begunAtMs === undefined && this.#stored.state !== 'ended') await this.task.mutex(() => this.#poll());
   }
@@ -127,22 +133,26 @@ export class Feed {
     }
   }
 
-  /** A period that takes late readings is not offered until it has closed again. */
+  /**
+   * Returns the periods to offer to a subscriber. A period that was reopened for late readings is not offered until it has closed again.
+   */
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
-    // A restored home may have adopted a version with skipped periods since the feed's last step.
+    // Reload the listing, because a restored home may have learnt of a version with skipped periods since the feed's last step.
     const skipping = skippingVersions((await loadListing(this.#ports.member.participant, this.#stored.listingId)) ?? this.#listing);
     const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
     return this.closed.onSale(this.#stored, { ...wanted, isDue });
   }
 
-  /** An ended feed without periods has nothing to do, apart from a slow retry of its adoption. */
+  /**
+   * Returns the longest pause before the next step. An ended feed without periods only has to retry its adoption, so it can pause for long.
+   */
   #longestPauseMs(): number {
     if (this.#stored.state === 'ended' && this.closed.numbers.length === 0) return SLOW_MS;
     return this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS;
   }
 
-  /** Returns the pause before the next step. */
+  /** One run of the background task, which closes at most one period. Returns the pause before the next run. */
   async #step(): Promise<number> {
     const { clock } = this.#ports.member.participant;
     if (this.#adoption !== undefined) await this.#removeExpired();
@@ -158,7 +168,10 @@ export class Feed {
     return 0;
   }
 
-  /** After a crash or a restored backup, the listing can be newer than the feed's document. Returns whether the document changed. */
+  /**
+   * Copies the listing's name, conditions and end into the feed's document, because the listing can be newer after a crash or a restored
+   * backup. Returns whether the document changed.
+   */
   async #followListing(): Promise<boolean> {
     const { member } = this.#ports;
     const stored = this.#stored;
@@ -208,7 +221,7 @@ export class Feed {
     const journal = await sources.journalOf(feed.source);
     const context = { member, selling, journal, feed, closed: this.closed, promised: this.promised, cursor: this.open.seen };
     const made = await closePeriod(context, period).catch((error: unknown) => {
-      // This attempt may have left a dataset, which the next one removes.
+      // The failed attempt may have left a dataset behind. Running the adoption again removes it.
       this.#adoption = { atMs: 0, isComplete: false };
       throw error;
     });
@@ -238,8 +251,8 @@ export class Feed {
   }
 
   /**
-   * The job of an offer records its period. A subscriber that has not bought its open offers may get no new one for a long time.
-   * A current period is then recorded without an offer, because the record shows how early the data existed.
+   * Records a recent period on the chain if all subscribers still have unbought offers. Normally a period is recorded when it is offered,
+   * but such subscribers may get no new offer for a long time. Recording it now proves how early the data existed.
    */
   async #recordForAbsent(period: number): Promise<void> {
     const { member, selling } = this.#ports;
@@ -253,7 +266,10 @@ export class Feed {
       await member.agenda.add({ kind: 'dataset', id: datasetId });
   }
 
-  /** Suspends the retention. The owner may have raised it after the backup, and needs time to do that again. */
+  /**
+   * Suspends the deletion of old periods after a backup was restored.
+   * The owner may have raised the retention time after that backup, and needs time to do so again.
+   */
   async #suspendRetention(): Promise<void> {
     const { participant, host } = this.#ports.member;
     const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;

@@ -1,4 +1,8 @@
-/** Handles the operations on a member's feeds. A feed sells series of one source, period by period (docs/spec/feeds.md). */
+/**
+ * Handles the operations with which an owner plans, adds, changes, pauses and ends feeds (docs/spec/feeds.md). A feed sells chosen series
+ * of readings from one source, such as a machine, in periods of fixed length. Buyers see its price and conditions in a listing, and a
+ * change publishes a new version of that listing. Each feed's background work is in feed.ts.
+ */
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { mapFeedSettings } from '../../../../base/feed-settings.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -35,7 +39,10 @@ import { feedView, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
 
-/** Each feed reads every arrival of its source. So an arrival wakes a feed this much later for each other feed of that source. */
+/**
+ * How long new readings wait before they wake a feed, for each other feed on the same source.
+ * Every feed reads all arrivals of its source, so the delay limits the work when there are many feeds.
+ */
 const SHARED_SOURCE_MS = 200;
 
 export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
@@ -48,7 +55,7 @@ export class OpenFeeds implements Feature<Operation> {
   readonly #ports: FeedPorts;
   /** Oldest first. */
   readonly #all: Feed[] = [];
-  /** Feeds share their names and the room at the storage nodes, so they are added and changed one at a time. */
+  /** Feeds are added and changed one at a time, because their names must be unique and they share the space at the storage nodes. */
   readonly #mutex = createQueue();
   #stopListening: (() => void) | undefined;
 
@@ -93,7 +100,7 @@ export class OpenFeeds implements Feature<Operation> {
     return this.#all.map(({ stored }) => stored).filter(({ state }) => state !== 'ended');
   }
 
-  /** Adds a feed that only shares give access to. Returns the id of its listing. */
+  /** Adds a feed that only invited partners can receive. Returns the id of its listing. */
   async addForPartners(choice: PlannedChoice, shared: Pick<ListingContent, 'terms' | 'skipped'>, isSealed: boolean): Promise<Hex> {
     return (await this.#mutex(() => this.#add(choice, { ...shared, partnersOnly: true }, isSealed))).stored.listingId;
   }
@@ -112,7 +119,7 @@ export class OpenFeeds implements Feature<Operation> {
     await this.#mutex.idle();
   }
 
-  /** Loads a stored feed. Without its listing, the feed is left from a refused or interrupted `feed.add`, and is removed. */
+  /** Loads a stored feed. A feed without a listing is a leftover of a refused or interrupted `feed.add`, and is removed. */
   async resume(stored: StoredFeed): Promise<void> {
     const { member, sources } = this.#ports;
     await removeExample(member.participant, stored);
@@ -131,7 +138,10 @@ export class OpenFeeds implements Feature<Operation> {
     return this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended');
   }
 
-  /** The name of an ended feed can be used again. The id of its listing still names it. */
+  /**
+   * Finds a feed by its name or the id of its listing.
+   * The name of an ended feed can be reused, so a feed that has not ended takes precedence.
+   */
   #requireFeed(name: string): Feed {
     const found = this.#all.filter(({ stored }) => stored.name === name || stored.listingId === name);
     const feed = found.find(({ stored }) => stored.state !== 'ended') ?? found.at(-1);
@@ -144,7 +154,10 @@ export class OpenFeeds implements Feature<Operation> {
     return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs(), kept);
   }
 
-  /** A choice without a template cannot describe converted or absent columns, so such a feed lends its own. */
+  /**
+   * Previews a change to a feed. If the feed has converted or empty columns, its stored columns are used, because the request cannot
+   * describe them without the buyer's template.
+   */
   async #planChange(choice: FeedChoice): Promise<Plan['view']> {
     const adapted = this.running().find((feed) => feed.name === choice.name && isAdapted(feed));
     return (await this.#planUnchecked(choice, adapted?.columns)).view;
@@ -198,7 +211,8 @@ export class OpenFeeds implements Feature<Operation> {
       );
 
     const plan = await this.plan(choice, isSealed);
-    // A feed for partners sends only what its shares cover, and each share asks for itself.
+    // Sending readings without end-to-end encryption may need the owner's consent.
+    // A feed for partners skips that check, because it sends only what its shares cover, and each share asks for consent itself.
     if (shared === undefined) await requireAgreement(member, choice.acceptUnsealed, [footprintOfPlan(source, plan)]);
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = plan;
     const terms = await saveTerms(participant, choice.terms ?? null);
@@ -252,7 +266,10 @@ export class OpenFeeds implements Feature<Operation> {
     return { ...stored, state: 'paused', ...(stored.sealedData && { pausedAtMs: this.#ports.member.participant.clock.nowMs() }) };
   }
 
-  /** The listing holds the skipped periods, so a home from an earlier backup learns of them too. */
+  /**
+   * Returns the feed as running. With `skipsPaused`, the periods of the pause are never sent.
+   * They are published in the listing, so a home from an earlier backup also learns of them.
+   */
   async #resumed(stored: StoredFeed, skipsPaused = false): Promise<StoredFeed> {
     const { pausedAtMs: _, ...resumed } = { ...requireUnended(stored), state: 'running' as const };
     if (!skipsPaused || stored.state !== 'paused') return resumed;
@@ -261,7 +278,10 @@ export class OpenFeeds implements Feature<Operation> {
     return this.#publishRevision(resumed, { name: stored.name }, [skipped]);
   }
 
-  /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
+  /**
+   * Publishes the next version of the feed's listing, and returns the changed feed.
+   * The caller stores the feed afterwards, so an interrupted change can be repeated.
+   */
   async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>, skipped: Listing['skipped'] = []): Promise<StoredFeed> {
     const { member, sources, selling } = this.#ports;
     const before = await currentListing(member.participant, requireUnended(stored).listingId);
@@ -299,7 +319,8 @@ export class OpenFeeds implements Feature<Operation> {
     if (template) requireFit(revised, { ...promised, everyReading: before.everyReading });
     if (before.sealedData && !request.publicConditions) requireNoNewPublicColumns(promised.conditions, before.conditions);
     const terms = request.terms === undefined ? before.terms : await saveTerms(member.participant, request.terms);
-    // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
+    // Changing the operating hours needs the chain's time.
+    // Offline, the version would get this computer's time, and a slow clock could excuse periods that were already missed.
     if (request.hours !== undefined) await member.participant.trade.timeSeconds();
     const { admits, everyReading, rows } = before;
     const hours = revisedHours(before, request.hours);

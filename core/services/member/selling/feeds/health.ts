@@ -1,4 +1,8 @@
-/** Gathers the facts from which a feed's health follows. It reads only the latest periods. */
+/**
+ * Collects the facts from which the health monitor decides whether a feed needs the owner's attention. A feed sells a machine's readings in
+ * periods, such as hours. The facts include the state of its source, errors in offering, and why recent periods could not be sold. Only the
+ * latest periods are read.
+ */
 
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
@@ -18,7 +22,10 @@ import type { Feed, FeedPorts } from './feed.ts';
 import { lostColumnError } from './listing.ts';
 import { seriesOf } from './records.ts';
 
-/** A machine on standby can fill the periods of a whole weekend. */
+/**
+ * How many of the latest periods are searched.
+ * The number is large, because a machine on standby can produce a whole weekend of periods that do not count.
+ */
 const PERIODS_SEARCHED = 300;
 
 export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
@@ -63,7 +70,7 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
   if (own?.obstacle) return own.obstacle;
   const lost = own && lostColumnError(stored, own.listing);
   if (lost) return viewOfError(lost);
-  // The listing knows only the offers that have failed, and not those that wait for a service.
+  // Also search the running jobs, because the listing reports only offers that have failed, and not those that wait for a service.
   for (const { entry, error } of member.agenda.views()) {
     if (entry.kind !== 'offer' || !isTransient(error)) continue;
     const sale = await member.participant.documents.load(saleDocument(entry.id));
@@ -72,6 +79,7 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
   return null;
 }
 
+/** Whether the newest reading arrived too late to be included in any period. */
 async function cameTooLate({ stored, closed, open }: Feed, { newestMs, arrivedMs }: SeriesFlow): Promise<boolean> {
   const { cadence, firstPeriod, waitMs } = stored;
   const period = periodAt(cadence, newestMs);
@@ -80,6 +88,7 @@ async function cameTooLate({ stored, closed, open }: Feed, { newestMs, arrivedMs
   return late > 0 && arrivedMs > closedAtMs && !open.has(period);
 }
 
+/** Returns why each of the latest consecutive periods missed the feed's conditions, newest first. */
 async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
   const reasons: LocalizedText[] = [];
   const timetable = { calendar: feed.calendar, cadence: feed.stored.cadence, promise: promiseOf(feed.promised) };
@@ -87,14 +96,17 @@ async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
     if (reasons.length === UNSOLD_MAX) break;
     if (!isExpected(timetable, period)) continue;
     const { reason } = await feed.closed.verdict(period, feed.promised);
-    // A machine is usually connected in the middle of the period in which its feed is added.
+    // The period in which the feed was added does not count, because a machine is usually connected in the middle of it.
     if (reason === null || period === periodAt(feed.stored.cadence, feed.stored.createdAtMs)) break;
     reasons.push(reason);
   }
   return reasons;
 }
 
-/** A period that missed its conditions needs attention for a working day, although later ones are sold. */
+/**
+ * Reports a period that was withheld because it missed the feed's conditions.
+ * The report lasts for a working day, even if later periods are sold.
+ */
 export async function withheldFinding(
   feed: Pick<Feed, 'stored' | 'calendar' | 'promised' | 'closed'>,
   nowMs: number,

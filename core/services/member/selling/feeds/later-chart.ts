@@ -1,4 +1,7 @@
-/** Gives a feed that started without data its chart, once (docs/spec/feeds.md#the-chart). */
+/**
+ * A feed's listing shows buyers a preview chart of one period of readings. A feed that was added before its machine sent data has no chart,
+ * so this file adds one from the first suitable period (docs/spec/feeds.md#the-chart).
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../../base/sentence.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
@@ -10,7 +13,10 @@ import { currentListing } from '../listings/own-listings.ts';
 import { lostColumnError, publishFeed } from './listing.ts';
 import type { StoredFeed } from './records.ts';
 
-/** The least coverage in percent. A feed often starts in the middle of a period, whose few rows would stay in the listing's chart. */
+/**
+ * The percentage of its expected rows that a period needs to become the chart.
+ * A feed often starts in the middle of a period, whose few rows would make a poor permanent chart.
+ */
 const COVERAGE_MIN = 50;
 
 export function isChartable({ miss, columns: [rows] }: PeriodCheck): boolean {

@@ -1,4 +1,8 @@
-/** Publishes the listing of a feed. The listing alone holds the price, the description and the terms. */
+/**
+ * Builds and publishes the listing of a feed.
+ * A feed sells a machine's readings period by period, and its listing is the signed entry that shows buyers its columns and conditions.
+ * The price, the description and the terms of use are stored only in the listing, not in the feed's own document.
+ */
 
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -34,19 +38,24 @@ export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing
   return [{ kind: 'time', title: TIME_TITLE, unit: 's' }, ...columns.map(({ title, unit, kind }) => ({ title, unit, kind }))];
 }
 
+/** Returns each column's rule for combining the readings of an interval, such as `mean` or `last`, unless all columns use the default. */
 export function listedTakes({ columns, cadence: { every } }: Pick<StoredFeed, 'columns' | 'cadence'>): Pick<ListedFeed, 'takes'> {
   if (every === null) return {};
   const takes = columns.map(({ take = every.take }) => take);
   return takes.every((take) => take === every.take) ? {} : { takes };
 }
 
+/** Returns the columns that have no series and stay empty, and those that are converted from another unit. */
 export function listedAdaptions({ columns }: Pick<StoredFeed, 'columns'>): Pick<Listing, 'absent' | 'converted'> {
   const absent = columns.flatMap(({ title, series }) => (series === null ? title : []));
   const converted = columns.flatMap(({ title, converted }) => (converted ? { title, ...converted } : []));
   return { ...(absent.length > 0 && { absent }), ...(converted.length > 0 && { converted }) };
 }
 
-/** The listing shows a chart of `example`. Without one, it keeps the chart that it has. @throws AppError `LISTING_INVALID` */
+/**
+ * Publishes a version of the feed's listing, with a preview chart of `example`. Without an example, the listing keeps its present chart.
+ * @throws AppError `LISTING_INVALID`
+ */
 export async function publishFeed(
   participant: LocalHome,
   selling: Selling,
@@ -102,7 +111,8 @@ export function lostColumnError({ columns, template }: StoredFeed, listing: List
     const own = columns[place];
     if (own?.title !== title || own.unit !== unit) return true;
     if (listing.absent?.includes(title)) return false;
-    // A series that was converted must not come back as if it had the column's unit.
+    // A column also counts as lost if the listing says that it is converted but the feed would not convert it, because its values would
+    // have the wrong unit.
     return own.series === null || (own.converted === undefined && conversionsOf(listing).some((each) => each.title === title));
   });
   if (lost === undefined) return null;
@@ -115,7 +125,7 @@ export function lostColumnError({ columns, template }: StoredFeed, listing: List
   });
 }
 
-/** The example is a dataset only while its chart is made. It is never recorded. */
+/** Removes the temporary dataset from which the preview chart was made. That dataset is never recorded on the chain. */
 export async function removeExample(participant: LocalHome, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
   const { documents, keysOf } = participant;
   const datasetId = datasetIdOf(keysOf(pseudonymIndex).account.address, salt);

@@ -1,4 +1,8 @@
-/** Follows the arrivals in a journal for one feed: which periods have readings and are open, and which readings are late. */
+/**
+ * Tracks the open periods of a feed, and decides when each one closes. A period, such as an hour, is open while it collects readings from
+ * the source's journal. It can close once it has ended and nothing has arrived for a short time, the grace. Readings for a closed period
+ * are counted as late, and reopen it if it has not been sent yet.
+ */
 
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/readings/readings.ts';
 import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
@@ -6,7 +10,10 @@ import { closingTime, periodAt, periodRange } from '../../../../sharing/listings
 import type { ClosedPeriods } from './closed-periods.ts';
 import { gapWaitEndMs, type StoredFeed, seriesOf } from './records.ts';
 
-/** By this time after a period's end, a source has confirmed the values that held until then, or has lost them. */
+/**
+ * Some sources report only changes, so a value "holds" until the next change.
+ * This long after a period's end, such a source has either confirmed its held values or lost them.
+ */
 const CONFIRMED_MS = PROOF_GAP_MS_MAX + 30_000;
 
 interface OpenPeriod {
@@ -23,7 +30,10 @@ export class OpenPeriods {
   readonly #open = new Map<number, OpenPeriod>();
   /** The open periods that have closed before, and now take late readings. */
   readonly #reopened = new Set<number>();
-  /** Readings with repeated times reopen a period only once. Otherwise a stuck series would keep it off sale. */
+  /**
+   * The periods that were reopened by readings with already known timestamps.
+   * That happens only once per period, because a stuck sensor would otherwise keep the period off sale.
+   */
   readonly #corrected = new Set<number>();
   #newest = -1;
   #seen: Cursor | undefined;
@@ -33,12 +43,12 @@ export class OpenPeriods {
     this.#isSkipped = isSkipped;
   }
 
-  /** All arrivals before this position are known. */
+  /** The position in the journal up to which all arrivals have been processed. */
   get seen(): Cursor {
     return this.#seen ?? 0;
   }
 
-  /** All readings of open periods lie at or after this position. It is undefined before the first poll. */
+  /** The earliest position in the journal that an open period still needs. It is undefined before the first poll. */
   get needed(): Cursor | undefined {
     if (this.#seen === undefined) return undefined;
     return [...this.#open.values()].reduce((least, { firstCursor }) => Math.min(least, firstCursor), this.seen);
@@ -83,7 +93,8 @@ export class OpenPeriods {
       if (feed.cursor < since) await this.#resume(feed, (await arrivals(feed.cursor)).minutes, nowMs);
     }
     let found = await arrivals(since);
-    // A backup does not hold the journal, so a restored home has a new one.
+    // Start from the beginning if the journal is shorter than our position.
+    // Backups do not include the journal, so a restored home has a new one.
     if (found.cursor < since) found = await arrivals(0);
 
     const late = this.#sortArrivals(feed, found.minutes, nowMs);
@@ -124,7 +135,7 @@ export class OpenPeriods {
     return next;
   }
 
-  /** A machine sends its backlog when the program is back, so the grace begins again at that time. */
+  /** Restarts the grace of all open periods at `ms`, the time of the program's start, because machines then send their backlog. */
   listenFrom(ms: number): void {
     for (const open of this.#open.values()) open.quietSinceMs = Math.max(open.quietSinceMs, ms);
   }
@@ -159,7 +170,8 @@ export class OpenPeriods {
     if (this.#isSkipped(period)) return;
     const known = this.#open.get(period);
     this.#open.set(period, {
-      // Repeated times extend no grace, or one stuck series would hold its period open. They only begin it.
+      // Readings with already known timestamps can start the grace, but never extend it.
+      // Otherwise one stuck sensor would keep its period open.
       quietSinceMs: Math.max(known?.quietSinceMs ?? 0, Math.min(lastArrivalMs, nowMs)) || nowMs,
       firstCursor: Math.min(known?.firstCursor ?? firstCursor, firstCursor),
       hasHeld: hasHeld || (known?.hasHeld ?? false),

@@ -1,4 +1,8 @@
-/** Stores the documents of one feed's closed periods. A feed has thousands, so opening it reads only their names and a summary. */
+/**
+ * Stores one document for each closed period of a feed, that is, for each finished time slice of readings.
+ * A feed has thousands of them, so `open` reads only their names and a summary, and the documents load on demand.
+ * The summary counts the late readings, which arrived after their period had closed.
+ */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
@@ -11,8 +15,8 @@ import { type ClosedPeriod, maxPeriods, periodDocument, type StoredFeed } from '
 type Home = Pick<LocalHome, 'documents' | 'record'>;
 
 /**
- * The summary sums up all periods but one. It is saved before a period changes, and leaves that period out.
- * Together with that period's document it is exact, whether or not a crash has prevented the change.
+ * The totals of all periods apart from `except`. Before a period changes, the summary is saved without that period.
+ * Adding that period's document then gives the exact totals, whether or not a crash has prevented the change.
  */
 const summarySchema = z.strictObject({ version: z.literal(1), except: z.int(), late: z.int(), cursor: z.int() });
 const summaryDocument = documentFamily('late-', summarySchema);
@@ -22,7 +26,7 @@ export class PeriodDocuments {
   readonly #listingId: Hex;
   readonly #documents = new Map<number, ReturnType<typeof periodDocument>>();
   readonly #unreadable = new Set<number>();
-  /** The closing times that the retention has read. */
+  /** Caches the closing times that `expired` has read. */
   readonly #closedAtMs = new Map<number, number>();
   #numbers: readonly number[] = [];
   #late = 0;
@@ -33,7 +37,7 @@ export class PeriodDocuments {
     this.#listingId = listingId;
   }
 
-  /** Call it once, before any other method. Without a summary, it reads all periods. */
+  /** Loads the list of periods and the totals. Call it once, before any other method. If the summary is missing, it reads all periods. */
   async open(): Promise<this> {
     const prefix = periodDocument(`${this.#listingId}-`).name;
     for (const name of await this.#home.documents.list(prefix))
@@ -50,7 +54,7 @@ export class PeriodDocuments {
     return this;
   }
 
-  /** Oldest first. */
+  /** The numbers of the closed periods, oldest first. */
   get numbers(): readonly number[] {
     return this.#numbers;
   }
@@ -60,7 +64,7 @@ export class PeriodDocuments {
     return this.#late;
   }
 
-  /** The late readings before this position of the journal are counted. */
+  /** The position in the source's journal up to which late readings have been counted. */
   get cursor(): number {
     return this.#cursor;
   }
@@ -69,7 +73,10 @@ export class PeriodDocuments {
     return this.#documents.has(period);
   }
 
-  /** Also returns undefined for an unreadable document, which the home reports. Its period stays closed. */
+  /**
+   * Loads a period's document. Returns undefined if there is none, or if it is unreadable.
+   * The home reports an unreadable document, and its period stays closed.
+   */
   async get(period: number): Promise<ClosedPeriod | undefined> {
     const document = this.#documents.get(period);
     if (document === undefined || this.#unreadable.has(period)) return undefined;
@@ -95,7 +102,7 @@ export class PeriodDocuments {
     const document = this.#documents.get(period);
     if (document === undefined) return;
     const otherLate = await this.#summariseWithout(period);
-    // An ended feed would keep its summary for good.
+    // Remove the summary with the last period, because an ended feed would otherwise keep it forever.
     if (this.#documents.size === 1) await this.#home.documents.remove(summaryDocument(this.#listingId));
     await this.#home.documents.remove(document);
     this.#documents.delete(period);
@@ -104,7 +111,10 @@ export class PeriodDocuments {
     this.#sort();
   }
 
-  /** Returns the periods that closed longer ago than the retention, and the oldest ones beyond the feed's number of periods. */
+  /**
+   * Returns the periods to delete: those that closed more than `keepDays` ago, and the oldest ones beyond the feed's maximum number of
+   * periods.
+   */
   async expired(feed: Pick<StoredFeed, 'keepDays' | 'cadence'>, nowMs: number): Promise<number[]> {
     const numbers = this.#numbers;
     const limitMs = nowMs - feed.keepDays * DAY_MS;

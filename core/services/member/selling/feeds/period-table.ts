@@ -1,4 +1,7 @@
-/** Makes the table of a period, and checks it against the conditions that its feed promises. */
+/**
+ * Builds the table for one period of a feed, such as one hour, from the readings in the source's journal.
+ * It converts the units, and checks the table against the conditions that the feed promises its buyers.
+ */
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
@@ -10,7 +13,7 @@ import { checkPeriod, type PeriodCheck } from '../../../../sharing/listings/peri
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { type StoredFeed, seriesOf } from './records.ts';
 
-/** `reason` says why the period is not for sale under any conditions. */
+/** A period's table with the result of its check. If `reason` is set, it explains why the period cannot be sold under any conditions. */
 export type PeriodTable =
   | { readonly table: MadeTable; readonly check: PeriodCheck; readonly reason: LocalizedText | null }
   | { readonly table: null; readonly check: null; readonly reason: LocalizedText };
@@ -28,7 +31,7 @@ export const isUnreadable = (error: unknown): error is AppError => isAppError(er
 
 const noReadings: SeriesReadings = { name: '', timesNs: new BigInt64Array(), values: [] };
 
-/** Returns null if the period has no readings. */
+/** Builds and checks the table of a period. Returns null if the period has no readings. */
 export async function periodTable(
   journal: JournalReader,
   { columns, cadence, unpromised }: Pick<StoredFeed, 'columns' | 'cadence' | 'unpromised'>,
@@ -43,7 +46,7 @@ export async function periodTable(
     const asRead = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
     if (asRead === null) return null;
     const table = convertedTable(asRead, columns);
-    // Without conditions, the period with the extreme value is the one that the partner wants to see.
+    // A feed without conditions sends even a badly rounded period, because an extreme value is exactly what the partner wants to see.
     const reason = unpromised ? null : grossRounding(asRead, readings);
     return { table, check: await checkPeriod(readableTable(table), promised, period), reason };
   } catch (error) {
@@ -61,7 +64,7 @@ function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings
     if (!rounded) continue;
     const { values: read = [], timesNs = [], held = [] } = readings[place] ?? {};
     const values = [...read, ...held.map(({ value }) => value)].map((value) => Math.abs(numberOfReading(value)));
-    // Each size counts once, because a broken sensor repeats its error code.
+    // Take the median of the distinct magnitudes as the typical value, because a broken sensor repeats its error code many times.
     const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();
     if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
 

@@ -1,4 +1,8 @@
-/** Shows an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
+/**
+ * Previews a feed before the owner adds it. A feed sells a machine's readings in periods, such as hours.
+ * The preview, called a plan, tries the owner's settings on the past readings in the source's journal.
+ * It shows which periods could have been sold, suggests better settings, and says what would become public. Nothing is stored.
+ */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { JournalReader, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
@@ -41,20 +45,23 @@ const deadlineWarnings = [
 
 type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'unpromised'>;
 
-/** Only the share of a source makes an `unpromised` feed. */
+/** The owner's settings. `unpromised` marks a feed that promises no conditions, and is set only when a source is shared with a partner. */
 export interface PlannedChoice extends FeedChoice, Pick<StoredFeed, 'unpromised'> {}
 
 export interface Plan extends Shape {
   readonly promised: PeriodPromise;
   readonly view: FeedPlanView;
   readonly typicalRows: number;
-  /** The newest past period that meets the conditions. */
+  /** The table of the newest past period that meets the conditions. It is used for the listing's preview chart. */
   readonly example: MadeTable | null;
   /** Whether the chart waits for a period that closes later. */
   readonly chartLater: boolean;
 }
 
-/** `kept` replaces the chosen columns with those of a running feed. @throws AppError `FEED_INVALID` */
+/**
+ * Validates the owner's settings, and returns the plan. If `kept` is given, those columns of a running feed replace the chosen ones.
+ * @throws AppError `FEED_INVALID`
+ */
 export async function planFeed(journal: JournalReader, choice: PlannedChoice, nowMs: number, kept?: FeedColumn[]): Promise<Plan> {
   const known = await journal.series();
   const { template, unpromised } = choice;
@@ -97,7 +104,7 @@ export async function planFeed(journal: JournalReader, choice: PlannedChoice, no
   const view = {
     conditions: promised.conditions,
     periods,
-    // A counter leaves every range, and a new code or state is what buyers want to see.
+    // Suggest ranges only for measurements. A counter eventually exceeds every range, and a new code or state is what buyers want to see.
     suggested: columns.flatMap(({ title }, place) => (roles[place] === 'measurement' ? suggestedRange(title, facts, place + 1) : [])),
     suggestedPromise: suggestedPromise(promise, layout, facts),
     suggestedEvery: suggestedEvery(measured),
@@ -117,7 +124,7 @@ export async function planFeed(journal: JournalReader, choice: PlannedChoice, no
   return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };
 }
 
-/** A template's range applies only to a column that has a series. */
+/** Returns the promised ranges, without those for optional columns of the buyer's template that this machine leaves empty. */
 function withoutAbsentRanges({ between, template }: FeedChoice, columns: readonly FeedColumn[]): FeedChoice['between'] {
   const isOptional = (title: string) => template?.columns.some((column) => column.title === title && column.optional);
   return between.filter(({ title }) => !isOptional(title) || columns.some((column) => column.title === title && column.series !== null));
@@ -145,7 +152,7 @@ function withholdingNotes(hasRange: boolean, unpromised: Shape['unpromised']): L
   ];
 }
 
-/** @throws AppError `FEED_INVALID` */
+/** Returns `columns` if their description fits into an offer. @throws AppError `FEED_INVALID` */
 export function requireFitInOffers(columns: FeedColumn[]): FeedColumn[] {
   if (fitsInOffers(columns)) return columns;
   throw invalidChoice(

@@ -1,4 +1,7 @@
-/** Measures how often each series of a feed has a reading, from the newest readings in the journal. */
+/**
+ * Measures the sampling rate of each series (one sensor's readings) in a feed, from the newest readings in the source's journal.
+ * The feed needs these rates to promise buyers how complete its data is.
+ */
 import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import { steadyInterval } from '../../../../dataset/readings/steady-interval.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
@@ -7,9 +10,9 @@ import { isUnreadable } from './period-table.ts';
 import { type FeedColumn, seriesOf } from './records.ts';
 
 export interface Rate {
-  /** The newest readings, in milliseconds since a midnight UTC that all series share. */
+  /** The times of the newest readings, in milliseconds since a midnight UTC that all series share. */
   readonly timesMs: Float64Array;
-  /** Null if the readings are too few, or irregular. */
+  /** The time between two readings, or null if the readings are too few or irregular. */
   readonly intervalMs: number | null;
   readonly reportsChanges: boolean;
 }
@@ -48,7 +51,10 @@ export async function measureRates(
   return columns.map(({ series }) => (series === null ? unknown : (rates.get(series) as Rate)));
 }
 
-/** Returns null for a stretch that cannot be read. The plan reports the error with the affected periods. */
+/**
+ * Reads a time range from the journal, or returns null if it is unreadable.
+ * The feed's preview reports that error separately, with the affected periods.
+ */
 export function readIfPossible(journal: JournalReader, names: readonly string[], fromMs: number, toMs: number) {
   return journal.read(names, fromMs, toMs).catch((error: unknown) => {
     if (isUnreadable(error)) return null;
@@ -56,7 +62,7 @@ export function readIfPossible(journal: JournalReader, names: readonly string[],
   });
 }
 
-/** Returns the time between two values of a series' column, or null if no count can be expected. */
+/** Returns the expected time between two values in a series' column, or null if the series has no steady rate. */
 export function cellInterval({ intervalMs, reportsChanges }: Rate, { every }: Cadence): number | null {
   const steadyMs = reportsChanges ? null : intervalMs;
   return every === null ? steadyMs : Math.max(every.ms, steadyMs ?? 0);

@@ -1,4 +1,8 @@
-/** The documents of a feed: one for the feed, and one for each closed period within its retention. */
+/**
+ * The stored documents of a feed, which sells a machine's readings in periods, such as hours. One document holds the feed's settings and
+ * progress. Each closed period, whose table is finished, has a document of its own until the feed's retention time ends. A `cursor` is a
+ * position in the journal, where the source stores its incoming readings.
+ */
 import { z } from 'zod';
 import { conversionSchema } from '../../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../../dataset/table/cut-choice.ts';
@@ -13,10 +17,12 @@ import { hasOptionalColumns, templateSchema } from '../../../../sharing/listings
 const feedSchema = z.strictObject({
   version: z.literal(1),
   listingId: hexOfLength(32),
-  /** The listing's id follows from it. */
+  /** The random value from which the listing's id is derived. */
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
-  /** As in its listing. Each period is then sealed. */
+  /**
+   * Set if each period is sealed, which means that only the owner and its confirmed partners can read it. The listing has the same flag.
+   */
   sealedData: z.literal(true).exactOptional(),
   name: z.string(),
   createdAtMs: z.int(),
@@ -29,7 +35,7 @@ const feedSchema = z.strictObject({
       title: z.string(),
       unit: z.string(),
       kind: z.enum(['number', 'text']),
-      /** The default is that of `cadence.every`. */
+      /** Which value of each interval the column takes, such as the mean. The default comes from `cadence.every`. */
       take: z.enum(takes).optional(),
       converted: conversionSchema.optional(),
     }),
@@ -40,21 +46,27 @@ const feedSchema = z.strictObject({
   template: templateSchema.optional(),
   /** Set if the feed has only the template's shape, and promises no conditions. Such a feed is sealed. */
   unpromised: z.strictObject({ gapWaitSeconds: z.int() }).optional(),
-  /** Only a sealed feed has it, because 0.3.0 must still read the document of any other paused feed. */
+  /**
+   * When the feed was paused.
+   * Only a sealed feed stores this, because version 0.3.0 must still be able to read the document of any other paused feed.
+   */
   pausedAtMs: z.int().optional(),
   graceMs: z.int(),
   waitMs: z.int(),
   recordWithinSeconds: z.int().optional(),
-  /** The deadlines of the periods before `dueFrom` have passed. `isOverdue` lasts from a missed deadline to the next record in time. */
+  /**
+   * The progress of a feed with a deadline. The deadlines of the periods before `dueFrom` have passed.
+   * `isOverdue` is true from a missed deadline until a period is recorded in time again.
+   */
   recording: z.strictObject({ dueFrom: z.int(), isOverdue: z.boolean() }).optional(),
   ...feedSettings.omit({ graceSeconds: true, waitSeconds: true }).shape,
   /** All readings of open periods lie at or after this position of the journal. */
   cursor: z.int(),
-  /** No period before this one closes any more. The retention has removed the documents that would prevent a second closing. */
+  /** Periods before this number never close. Their documents have been deleted, so nothing else would prevent them from closing twice. */
   goneBefore: z.int(),
-  /** The retention deletes nothing before this time. */
+  /** No old periods are deleted before this time. */
   keepAllUntilMs: z.int().optional(),
-  /** The owner has agreed to a chart of a period that had not closed at the start. */
+  /** The owner has agreed that the listing gets a preview chart from a period that closes later. */
   chartLater: z.literal(true).optional(),
   /** The home knows every record of this feed up to this block. */
   checkedBlock: z.int(),
@@ -67,7 +79,7 @@ export function seriesOf(columns: readonly Pick<FeedColumn, 'series'>[]): string
   return columns.flatMap(({ series }) => series ?? []);
 }
 
-/** Describes the columns to the source, which guards the unit that each series had when it was chosen. */
+/** Describes the columns to the source, which checks that each series keeps the unit that it had when it was chosen. */
 export function soldColumns(columns: readonly FeedColumn[]) {
   return columns.flatMap(({ series, title, kind, unit, converted }) =>
     series === null ? [] : { series, title, kind, unit: converted?.from ?? unit },
@@ -79,7 +91,7 @@ export function isAdapted({ columns, template }: Pick<StoredFeed, 'columns' | 't
   return columns.some(({ converted }) => converted) || (template !== undefined && hasOptionalColumns(template));
 }
 
-/** The released format stores two settings in milliseconds. */
+/** Converts a feed's settings to the stored format, which keeps two of them in milliseconds. */
 export function storedSettings({ graceSeconds, waitSeconds, ...others }: FeedSettings) {
   return { ...others, graceMs: 1000 * graceSeconds, waitMs: 1000 * waitSeconds };
 }
@@ -88,7 +100,10 @@ export function settingsOf(feed: ReturnType<typeof storedSettings>): FeedSetting
   return feedSettings.parse({ ...feed, graceSeconds: feed.graceMs / 1000, waitSeconds: feed.waitMs / 1000 });
 }
 
-/** How a period fares under one version's conditions. `reason` says why it is not for sale. */
+/**
+ * The result of checking a period against the conditions of one version of the listing.
+ * If `reason` is set, it says why the period is not for sale.
+ */
 const verdictSchema = z.strictObject({
   reason: localizedText.nullable(),
   coverage: z.number().nullable(),
@@ -107,15 +122,15 @@ const periodSchema = z.strictObject({
   series: z.int(),
   /** Why the period is not for sale under any version. */
   reason: localizedText.nullable(),
-  /** A cache by the hash of the conditions. A missing entry is computed from the table. */
+  /** Cached results, keyed by the hash of the conditions. A missing entry is computed from the table. */
   verdicts: z.record(z.string(), verdictSchema).optional(),
-  /** The readings that have arrived for the period, and are not in its table. */
+  /** The number of readings that arrived too late to be in the period's table. */
   late: z.int(),
   /** The late readings before this position of the journal are counted, for all periods of the feed. */
   cursor: z.int(),
   /** The table has the readings before this position of the journal. The default is `cursor`. */
   tableCursor: z.int().optional(),
-  /** The dataset that the period had before. A start deletes it, if a crash has prevented that. */
+  /** The dataset that the period had before it was rebuilt. If a crash has prevented its deletion, the next start deletes it. */
   replaced: hexOfLength(32).optional(),
   replacedAtMs: z.int().optional(),
 });

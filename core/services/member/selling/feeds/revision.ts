@@ -1,4 +1,8 @@
-/** Applies an owner's correction to the newest version of a feed. What the owner does not name stays as it is. */
+/**
+ * Applies an owner's changes to a running feed, which sells a machine's readings period by period.
+ * The functions compute the conditions, columns, working hours and skipped periods for the next version of the feed's listing.
+ * Settings that the owner does not mention keep their values.
+ */
 import { say } from '../../../../base/sentence.ts';
 import type { JournalReader } from '../../../../dataset/readings/readings.ts';
 import type { FeedChoice } from '../../../../operations/feeds.ts';
@@ -17,7 +21,7 @@ import { templatedColumns, withAbsentColumns } from './template-plan.ts';
 type Conditions = Pick<Listing, 'conditions' | 'sampling'>;
 type Correction = Pick<RequestOf<'feed.change'>, keyof FeedPromise | 'dropRanges'>;
 
-/** @throws AppError `FEED_INVALID` */
+/** Returns the feed's conditions with the owner's changes applied. @throws AppError `FEED_INVALID` */
 export async function revisedConditions(
   journal: JournalReader,
   feed: Omit<Layout, 'rates'> & Pick<StoredFeed, 'unpromised'>,
@@ -33,7 +37,8 @@ export async function revisedConditions(
     throw invalidChoice(say`This feed sends every period, so it cannot have conditions.`, say`For conditions, add another feed.`);
 
   const measured = await measureRates(journal, feed.columns, await journal.series());
-  // The promised rate stays unless the owner changes the coverage, because the machine may be slow today. A restored home has no readings.
+  // Keep the promised sampling rate unless the owner changes the coverage, because the machine may be slow today.
+  // Also keep it if no rate can be measured, as in a restored home without readings.
   const rates = measured.map((rate, place) => {
     const intervalMs = sampling?.intervalsMs[place] ?? null;
     const keepsRate = intervalMs !== null && (change.coverage === undefined || rate.intervalMs === null);
@@ -42,7 +47,10 @@ export async function revisedConditions(
   return conditionsOf({ between: revisedRanges(old.between, between, dropRanges), minRows, coverage, maxGapSeconds }, { ...feed, rates });
 }
 
-/** A range keeps its place, so naming the present one again makes no new version. */
+/**
+ * Adds, replaces and drops promised value ranges.
+ * A replaced range keeps its position, so repeating an unchanged range creates no new version.
+ */
 function revisedRanges(old: FeedPromise['between'], given: FeedPromise['between'], dropped: readonly string[]): FeedPromise['between'] {
   const rangesFor = (ranges: FeedPromise['between'], title: string) => ranges.filter((range) => plain(range.title) === plain(title));
   const unknown = dropped.find((title) => rangesFor(old, title).length === 0);
@@ -52,7 +60,10 @@ function revisedRanges(old: FeedPromise['between'], given: FeedPromise['between'
   return [...replaced, ...given.filter((range) => !replaced.includes(range))];
 }
 
-/** The owner sees no plan for added columns, so the suggested rules apply. A column that a backup has lost gets its listed rule again. */
+/**
+ * Returns the feed's columns with the chosen ones added. The owner sees no preview of this change, so each new column gets the suggested
+ * rule for intervals, such as `last` for a counter. A column that was lost with a restored backup gets the rule from the listing again.
+ */
 export async function revisedColumns(
   journal: JournalReader,
   feed: StoredFeed,
@@ -77,15 +88,21 @@ export async function revisedColumns(
   return [...all.slice(0, earlier.length), ...ruled];
 }
 
-/** Returns the first and last period that a pause has touched. Without its time, those are all after the newest closed one. */
+/**
+ * Returns the first and last period that overlap a pause.
+ * If the pause's start was not stored, the range begins after the newest closed period.
+ */
 export function pausedPeriods({ cadence, firstPeriod, pausedAtMs }: StoredFeed, newestClosed: number, nowMs: number): [number, number] {
   const current = periodAt(cadence, nowMs);
   const first = pausedAtMs === undefined ? Math.max(firstPeriod, newestClosed + 1) : periodAt(cadence, pausedAtMs);
-  // The clock may have been set back since.
+  // The clock may have been set back since the pause began, so the two ends can be in either order.
   return [Math.min(first, current), Math.max(pausedAtMs === undefined ? 0 : first, current)];
 }
 
-/** A listing that never had hours gets no field for them, so buyers need not read its earlier versions. */
+/**
+ * Returns the working hours for the next version.
+ * A listing that never had working hours gets no field for them, so buyers need not read its earlier versions.
+ */
 export function revisedHours({ feed }: Listing, change: FeedChoice['hours']): FeedChoice['hours'] {
   return change === undefined || (change === null && feed?.hours === undefined) ? feed?.hours : change;
 }

@@ -1,4 +1,8 @@
-/** Checks whether a feed's periods fit the owner's shifts. The proved conditions are the same for all periods, even for a half one. */
+/**
+ * Warns an owner if the periods of a feed do not line up with the machine's working hours. A feed sells readings in periods of fixed
+ * length, and promises the same completeness for each. If a shift starts or ends in the middle of a period, that period may lack readings
+ * and cannot be sold. This file detects that, and suggests a period length that fits.
+ */
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { WorkingHours } from '../../../../dataset/working-hours.ts';
@@ -6,7 +10,7 @@ import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../
 import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../../../sharing/listings/periods.ts';
 
 const PERIODS_SECONDS = Array.from({ length: 1440 }, (_, place) => 60 * (place + 1)).filter(isPeriodLength);
-/** A week in each season, because periods follow UTC while shifts follow summer time. */
+/** One week in each season is tried, because periods follow UTC while shifts follow daylight saving time. */
 const WEEKS_TRIED = [0, 13, 26, 39];
 const WEEK_MS = 7 * DAY_MS;
 

@@ -1,6 +1,7 @@
 /**
- * Makes an ordinary dataset from a stretch of a source's journal.
- * There are two steps, because in the app the delegate has the journal and the profile's vault gets the dataset.
+ * Creates an ordinary dataset from a stretch (a time range) of the readings that a source has collected in its journal. `tableOfStretch`
+ * builds the table, and `addStretch` stores it. They are separate because the app runs them in different processes: a background process
+ * has the journal, and the profile's process keeps the datasets.
  */
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -17,10 +18,13 @@ import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
 import { type FeedColumn, seriesOf } from './records.ts';
 
-/** A table passes between the app's processes as one message. */
+/** The size limit of a table, which passes between the app's processes as one message. */
 const MESSAGE_MIB_MAX = 64;
 
-/** @throws AppError `SOURCE_NO_READINGS`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*` */
+/**
+ * Builds a table from the readings between `fromMs` and `toMs`.
+ * @throws AppError `SOURCE_NO_READINGS`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*`
+ */
 export async function tableOfStretch(
   journal: JournalReader,
   { name, fromMs, toMs, columns: chosen, every }: RequestOf<'source.import'>,

@@ -1,4 +1,8 @@
-/** Compares what the feeds of one pseudonym will keep with the limits of the storage nodes (docs/spec/feeds.md, "Retention"). */
+/**
+ * Checks whether the storage nodes have room for a new or changed feed (docs/spec/feeds.md, "Retention").
+ * A feed stores one dataset for each period, such as each hour, and keeps it for a chosen number of days.
+ * The nodes' limits apply per pseudonym, so all feeds of that pseudonym are counted together.
+ */
 import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -8,9 +12,12 @@ import type { Participant } from '../../home/participant.ts';
 import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
 
-/** A node that announces no limits holds 10,000 datasets for a pseudonym. The rest is for other datasets, and for deletions under way. */
+/**
+ * An outdated node, which announces no limits, holds 10,000 datasets per pseudonym.
+ * Feeds may use 9,000, which leaves room for other datasets and for unfinished deletions.
+ */
 const OUTDATED_PERIODS_MAX = 9000;
-/** An estimate for compressed, noisy readings. */
+/** The estimated size of one table cell after compression, for noisy readings. */
 const CELL_BYTES = 4;
 const TIMEOUT_MS = 5000;
 
@@ -24,7 +31,10 @@ export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
 
 export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns' | 'sealedData'>;
 
-/** Returns the size of a feed that has no periods yet. A sealed period is padded, which multiplies the size of a short one. */
+/**
+ * Estimates the size of a feed that has no periods yet.
+ * A sealed (end-to-end encrypted) period is padded, which can make a short one several times larger.
+ */
 export function sizeOf({ cadence, keepDays, columns, sealedData }: Sized, rows: number): FeedSize {
   const payloadBytes = CELL_BYTES * rows * (columns.length + 1);
   return { cadence, keepDays, bytes: sealedData ? sealedLength(payloadBytes) : payloadBytes, closed: 0, hasEnded: false };
@@ -36,7 +46,10 @@ export interface Nodes {
   readonly spare: number;
 }
 
-/** A feed can be added offline, so a node that fails counts as unknown. It checks each upload anyway. */
+/**
+ * Asks each storage node for its limits. A node that fails counts as `unknown`, because a feed can be added offline.
+ * The node checks each upload anyway.
+ */
 export async function fetchLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
   const clients = world.storageNodes(network, network.proxies, keysOf(pseudonymIndex));
   const timeout = responseTimeout(TIMEOUT_MS);
@@ -50,7 +63,11 @@ export async function fetchLimits({ world, network, keysOf }: Participant, pseud
 const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : maxPeriods(feed));
 const megabytes = (bytes: number) => Math.round(bytes / 1e6);
 
-/** Returns warnings, because the bytes are only an estimate. @throws AppError `FEED_TOO_MANY_PERIODS` */
+/**
+ * Returns warnings if the nodes may lack room. Too many bytes cause only a warning, because they are an estimate.
+ * Too many periods for outdated nodes cause an error.
+ * @throws AppError `FEED_TOO_MANY_PERIODS`
+ */
 export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
   requireRoomAtOutdated(nodes, feed, others);
   return [...listingWarnings(nodes), ...byteWarnings(nodes, feed, others)];

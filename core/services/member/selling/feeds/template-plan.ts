@@ -1,4 +1,8 @@
-/** Makes the plan of a feed follow a buyer's template (docs/spec/fleets.md). */
+/**
+ * Fits an owner's feed to a buyer's template (docs/spec/fleets.md). A buyer who collects readings from many similar machines uses a
+ * template to prescribe their columns, units and sampling rates. This file matches the machine's series to those columns, and checks that
+ * the feed meets the template. An optional column for which the machine has no series is called absent.
+ */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { Series, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { FeedChoice, FeedPlanView } from '../../../../operations/feeds.ts';
@@ -21,7 +25,8 @@ import { cellInterval, type Rate } from './rates.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 
 /**
- * Returns `earlier` with the chosen columns. One with the title of the template's next column, or of an absent one, becomes that column.
+ * Returns `earlier` with the chosen columns added.
+ * If a chosen column has the title of the template's next column, or of an absent column, it fills that position.
  * @throws AppError `FEED_INVALID`
  */
 export function templatedColumns(
@@ -56,7 +61,7 @@ export function templatedColumns(
   return columns;
 }
 
-/** Appends the optional columns that a feed lacks at the end, so that a column of its own does not take their position. */
+/** Appends the template's remaining optional columns as absent ones, so an extra column of the owner cannot take their position. */
 export function withAbsentColumns(template: Template, columns: readonly FeedColumn[]): FeedColumn[] {
   const lacking = template.columns.slice(columns.length);
   const canGrow =
@@ -91,7 +96,11 @@ export function choiceOfColumn({ series, title, unit, take, converted }: FeedCol
   return { series, title, take, unit: converted?.from ?? unit, ...(converted && { isDifference: converted.isDifference === true }) };
 }
 
-/** The coverage refers to the template's rates, unless the machine is faster. @throws AppError `FEED_INVALID` */
+/**
+ * Returns `layout` with the template's sampling rates, to which the promised coverage refers.
+ * A faster machine keeps its own rate, and one that is too slow is refused.
+ * @throws AppError `FEED_INVALID`
+ */
 export function templatedLayout({ columns, promise: { coverage } }: Template, layout: Layout): Layout {
   const lengthMs = shortestPeriodMs(layout);
   const rates = layout.rates.map((rate, place): Rate => {
@@ -111,11 +120,15 @@ export function templatedLayout({ columns, promise: { coverage } }: Template, la
 
 type Templated = Pick<StoredFeed, 'template' | 'unpromised'>;
 
+/**
+ * Returns why a listing does not fit the feed's template, or null if it fits.
+ * A feed that promises no conditions only needs the template's shape.
+ */
 export function misfitUnder({ template, unpromised }: Templated, listing: Shaped): Sentence | null {
   return template === undefined ? null : (unpromised ? shapeMisfitOf : misfitOf)(template, listing);
 }
 
-/** @throws AppError `FEED_INVALID` */
+/** Refuses a planned feed that does not fit its template. @throws AppError `FEED_INVALID` */
 export function requireFit(
   planned: Templated & Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'recordWithinSeconds'>,
   promised: Pick<PeriodPromise, 'conditions' | 'sampling' | 'everyReading'>,
@@ -126,7 +139,10 @@ export function requireFit(
   if (misfit !== null) throw invalidChoice(misfit);
 }
 
-/** Drops the suggestions, because the template fixes those choices. Adds the time from which subscribers get readings. */
+/**
+ * Adapts a feed's preview to a template.
+ * It drops the suggestions, because the template fixes those choices, and adds the time from which subscribers get readings.
+ */
 export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layout): FeedPlanView {
   const from = new Date(periodRange(cadence, firstPeriod).fromMs);
   return {

@@ -1,4 +1,8 @@
-/** Supplies a feed to the viewer: its closed periods as they are sold, and the others from the journal. */
+/**
+ * Supplies an owner's feed to the app's data viewer. A feed sells a machine's readings in periods, such as hours.
+ * Finished (closed) periods are read from their datasets, exactly as they are sold, and the others from the source's journal of readings.
+ * The viewer can also ask for each period's state, and why it was not sold.
+ */
 import { type JournalReading, journalChunks } from '../../../../adapters/viewer/journals.ts';
 import { type Chunk, overlaps, type Range, type Series } from '../../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
@@ -40,7 +44,7 @@ export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Pr
   return new Viewer({ axis: 'time', zone: cadence.zone, series: listedSeries(feed.promised), chunks, summaries });
 }
 
-/** A long period has a chunk for each hour, so a new reading changes only the last one. */
+/** Splits a period that is read from the journal into chunks of about an hour, so a new reading changes only the last chunk. */
 function openChunks(reading: JournalReading, period: number, { from, to }: Range): Chunk[] {
   const rowMs = reading.every?.ms ?? 1;
   const lengthMs = Math.ceil(intervalUnits.h / rowMs) * rowMs;
@@ -50,7 +54,10 @@ function openChunks(reading: JournalReading, period: number, { from, to }: Range
   return chunks.map((chunk) => ({ ...chunk, isTransient: true }));
 }
 
-/** After a change of the conditions, each unsold period's table is read once. Periods that are unread after `timeoutMs` are left out. */
+/**
+ * Returns the state of each period in `range`. After a change of the conditions, each unsold period's table must be checked once.
+ * Periods that are still unchecked after `timeoutMs` are omitted.
+ */
 export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, timeoutMs: number): Promise<ResponseOf<'viewer.periods'>> {
   await feed.refresh();
   const { stored, closed, promised } = feed;
@@ -78,6 +85,7 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, ti
   return { items: joinPeriods(stored.cadence, periods.reverse()), isComplete: periods.length === within.length };
 }
 
+/** Describes the period at `atMs`, with its offers and the reason why it was not sold. */
 export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodViews(ports, feed, { atMs })).items;
   if (view === undefined) return null;

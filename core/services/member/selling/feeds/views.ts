@@ -1,4 +1,7 @@
-/** Describes a feed and its periods for windows and commands. */
+/**
+ * Builds the views that the app and the command line show of an owner's feed. A feed sells a machine's readings in periods, such as hours.
+ * The feed's view has its settings, subscribers, earnings and health. A period's view says whether it was sold, and if not, why.
+ */
 
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
@@ -113,7 +116,9 @@ function awaitedText({ stored, open }: Feed, period: number): Sentence | null {
   return say`Some readings of this period are missing. Vouchsafe waits for them until ${new Date(gapWaitEndMs(stored, period))}, and then sends the period.`;
 }
 
-/** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
+/**
+ * Lists the periods to show, newest first: every period within the feed's retention time, followed by older ones that still have readings.
+ */
 export function retainedPeriods({ stored, closed, open }: Feed, nowMs: number): number[] {
   const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
   const current = periodAt(cadence, nowMs);
@@ -131,6 +136,10 @@ interface PeriodFacts {
   readonly timing: Timing | undefined;
 }
 
+/**
+ * Classifies a period. `open` still collects readings, `outside` misses the feed's conditions, `overdue` was not recorded by its deadline,
+ * and `waiting` is for sale but not yet paid for.
+ */
 export function periodState(
   feed: Feed,
   period: number,

@@ -1,6 +1,7 @@
 /**
- * The book holds what the chain says about an owner's listings: the buyers' requests, the open offers, and the sales.
- * The book reads the index once, and then only what a new block names. So a delivery costs the same however many came before.
+ * An owner's order book: an in-memory summary of the buyers' requests, the running offers and the sales for each listing. A listing is a
+ * dataset or feed with a price, and may also serve shares, which give it to invited partners. The book reads the local index of the chain
+ * once, and then only the entries that new blocks change. So the work for one delivery does not grow with the number of earlier ones.
  */
 
 import type { IndexTables, SaleGroup } from '../../../../adapters/chain/index/index-tables.ts';
@@ -18,7 +19,10 @@ import { recordDeliveries } from './delivered.ts';
 
 export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
 
-/** The items of a listing that a buyer has. An item is the number of a feed's period, or the request under which a dataset was bought. */
+/**
+ * The items of a listing that a buyer has bought. For a feed, an item is the number of a period (one time slice).
+ * For a dataset, it is the id of the request that bought it.
+ */
 class ItemSet {
   readonly #periods = new PeriodSet();
   readonly #requests = new Set<Hex>();
@@ -55,13 +59,13 @@ export interface RunningOffer {
   readonly listingId: Hex;
   readonly buyer: Hex;
   readonly requestId: Hex;
-  /** The share that the offer's request claims. */
+  /** The share under which the buyer has asked for the data, if any. */
   readonly shareId?: Hex | undefined;
   readonly datasetId: Hex;
   readonly period: number | null;
   readonly deposit: bigint;
   readonly isSold: boolean;
-  /** The time of its block. For a draft, the time of the round that found it. */
+  /** The time of the offer's block. For an offer that is still a draft, the time at which the owner's program found the draft. */
   readonly atSeconds: number;
 }
 
@@ -69,7 +73,7 @@ interface ListingState {
   readonly accounts: Map<Hex, BuyerAccount>;
   /** What was bought under each share, with the items of {@link ItemSet}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
-  /** The sales of each share that the owner's record may lack. */
+  /** The periods sold under each share that may not be saved in the home yet (see delivered.ts). */
   readonly unrecorded: Map<Hex, PeriodSet>;
 }
 
@@ -89,7 +93,10 @@ export const DAY_SECONDS = 86_400n;
 
 export const historyKey = ({ version, subscription }: Order): string => `${version} ${subscription?.id}`;
 
-/** It names the listing, because a request for another listing can claim any share. */
+/**
+ * Returns the key under which a share's unsold offers are counted.
+ * It includes the listing's id, because a request for another listing could name the same share.
+ */
 export const shareAccount = (listingId: Hex, shareId: Hex): string => `${listingId} ${shareId}`;
 
 export class Book {
@@ -100,7 +107,7 @@ export class Book {
   #cached: { readonly of: string; readonly book: BookState } | undefined;
   readonly close: () => void;
 
-  /** `onChange` is called after the index has moved. `isRelevant` says whether the change may concern a listing. */
+  /** `onChange` is called whenever the index of the chain has changed. `isRelevant` says whether the change may concern a listing. */
   constructor(participant: ReadingHome, onChange: (isRelevant: boolean) => void) {
     this.#participant = participant;
     this.close = participant.index.onChange(({ everything, requests, offers, accounts }) => {
@@ -114,14 +121,17 @@ export class Book {
     });
   }
 
-  /** Brings the book and the record of deliveries up to date. `listingIds` are all listings. @throws AppError `CHAIN_UNREACHABLE` */
+  /**
+   * Updates and returns the book, and saves the new deliveries of shares. `listingIds` must name all of the owner's listings.
+   * @throws AppError `CHAIN_UNREACHABLE`
+   */
   async read(listingIds: readonly Hex[]): Promise<BookState> {
     const book = await this.#readIndex(listingIds);
     for (const [listingId, { unrecorded }] of book.listings) {
       if (unrecorded.size === 0) continue;
       const sold = new Map(unrecorded);
       unrecorded.clear();
-      // After a failure, the next start finds these sales on the chain again.
+      // If this write fails, the next start of the program finds these sales on the chain again.
       await this.#recording(() => ifWritable(() => recordDeliveries(this.#participant, listingId, sold)));
     }
     return book;
@@ -133,7 +143,7 @@ export class Book {
     return this.#participant.index.read((tables, { seconds }) => {
       const known = this.#cached?.of === of ? this.#cached.book : undefined;
       const book = known ?? emptyBook(listingIds);
-      // After a failure below, the next call starts again.
+      // Drop the cache during the update, so the next call rebuilds the book if the code below fails.
       this.#cached = undefined;
 
       const requests = known ? [...this.#requests].map((id) => tables.request(id)) : allItems((page) => tables.requests({}, page));

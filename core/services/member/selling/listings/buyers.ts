@@ -1,4 +1,8 @@
-/** Applies the owner's rules to the requests in the book: which request of each buyer is answered, and whether the buyer is admitted. */
+/**
+ * Decides whom an owner's program serves for a listing, which is a dataset or feed with a price. For each buyer in the order book
+ * (book.ts), it picks the open request that matches the listing's price and conditions. It also decides whether the buyer is admitted,
+ * refused, or still waits for the owner's approval. A listing for shares admits only the partners whom the owner has invited and confirmed.
+ */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -20,7 +24,7 @@ export interface Buyer {
   readonly state: 'asking' | 'admitted' | 'refused';
   /** The open request that follows the owner's rules, and the version of the listing that it names. */
   readonly asks: { readonly request: BookedRequest; readonly listing: Listing } | undefined;
-  /** Set if that request, or otherwise the last one, has a valid claim to a share. */
+  /** The share to which the buyer holds an invitation, if the open request (or otherwise the latest one) proves that. */
   readonly claimed: Claimed | undefined;
 }
 
@@ -35,7 +39,7 @@ export async function listBuyers(participant: LocalHome, stored: StoredListing, 
   const poseidon = await loadPoseidon();
   const versions = stored.versions.map(({ listing }) => listing);
   const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
-  /** Many requests of one subscription cause only one search of its history. */
+  /** Caches when each subscription first asked, so its history is searched only once for all its requests. */
   const firstAsked = new Map<object, number>();
   const followsRules = (request: BookedRequest, { history }: BuyerAccount) => {
     const listing = versionOf(request);
@@ -80,6 +84,6 @@ function partnerState(claimed: Claimed | undefined, newest: Listing, epoch: stri
   const broken = brokenShareRule(claimed, newest, epoch);
   if (broken === null) return 'admitted';
   if (claimed === undefined || hasShareEnded(newest, claimed.share.shareId)) return 'refused';
-  // S3: after a restore of the home, the owner must confirm the partner again.
+  // After a restore of the home, the owner must confirm the partner again (rule S3).
   return claimed.share.confirmed === null || broken === 'S3' ? 'asking' : 'refused';
 }

@@ -1,4 +1,7 @@
-/** Drafts the listing of a dataset. */
+/**
+ * Prepares the listing with which an owner puts a dataset on sale at a fixed price. It suggests conditions to promise, checks that the
+ * dataset meets the chosen ones, and uploads and records the dataset if needed. The result is a draft, which listings.ts publishes.
+ */
 
 import { AppError } from '../../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
@@ -56,7 +59,7 @@ export async function suggestListing(participant: LocalHome, datasetId: Hex): Pr
   };
 }
 
-/** Returns the listing by which a dataset is on sale. Shares have listings of their own. */
+/** Returns the active listing that sells a dataset, if any. Listings that only serve shares with invited partners are ignored. */
 export async function runningListing(participant: LocalHome, datasetId: Hex): Promise<StoredListing | undefined> {
   return (await listingsOf(participant, datasetId)).find((stored) => !newestListing(stored).ended && !newestListing(stored).partnersOnly);
 }
@@ -99,7 +102,10 @@ export async function checkedConditions(participant: Member['participant'], requ
   return { conditions, positions };
 }
 
-/** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
+/**
+ * Checks the owner's settings, records the dataset if needed, and returns the draft of its listing.
+ * @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE`
+ */
 export async function draftOfDataset(
   member: Member,
   request: RequestOf<'listing.add'>,
@@ -127,12 +133,13 @@ export async function draftOfDataset(
   await requireAgreementFor(member, acceptUnsealed, sold, level !== (running && newestListing(running).preview?.level));
   const upload = { kind: 'dataset', id: datasetId } as const;
   if (sold.state !== 'ready') await agenda.attend(upload, { ...caller, acceptUnsealed });
-  // The agenda gives a window no network error, but a listing cannot be made without the record.
+  // In the app, the upload job waits during an outage instead of throwing.
+  // We throw its error here, because a listing needs a recorded dataset.
   const outage = agenda.view(upload)?.error;
   if (outage && (await requireDataset(participant, datasetId)).state !== 'ready') throw outage;
   caller.signal.throwIfAborted();
 
-  // An entry leaves out the columns that do not fit.
+  // Serialise and parse the catalogue entry, which drops the columns that do not fit into it.
   const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
   const earlier = partnersOnly ? undefined : await runningListing(participant, datasetId);
   const { outliers } = await lineageOf(participant, datasetId);

@@ -1,4 +1,8 @@
-/** The owner's record of what has left under each share. It only grows, because a restored network forgets sales whose data has arrived. */
+/**
+ * Stores which data an owner has delivered under each share, that is, to each invited partner.
+ * For a feed, these are the numbers of its periods (time slices).
+ * Entries are never removed, because a network that is restored from a backup forgets sales whose data the partner already has.
+ */
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -14,13 +18,13 @@ const deliveredDocument = documentFamily(
   z.strictObject({ version: z.literal(1), shares: z.record(z.string(), z.array(runShape)) }),
 );
 
-/** Returns undefined if nothing has left under this share. */
+/** Returns the periods that were delivered under a share, or undefined if nothing was delivered. */
 export async function recordedDeliveries(home: LocalHome, listingId: Hex, shareId: Hex): Promise<PeriodSet | undefined> {
   const runs = (await home.record(deliveredDocument(listingId)))?.shares[shareId];
   return runs && new PeriodSet(runs);
 }
 
-/** Adds sales to the record. A request can claim any share, so only the listing's own shares count. Calls must not overlap. */
+/** Adds sales to the record. A buyer's request can name any share id, so only the listing's own shares count. Calls must not overlap. */
 export async function recordDeliveries(home: LocalHome, listingId: Hex, sold: ReadonlyMap<Hex, PeriodSet>): Promise<void> {
   const listing = await home.record(listingDocument(listingId));
   const known = (await home.record(deliveredDocument(listingId)))?.shares ?? {};

@@ -1,11 +1,17 @@
-/** Reads what a feed's subscribers have ordered, for its track record. */
+/**
+ * Reads from the chain which periods (time slices) a feed's subscribers have ordered, and which offered periods they did not buy.
+ * This is input for the feed's track record, which shows buyers how reliably the owner delivers.
+ */
 import type { IndexTables, SaleGroup } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import type { Demand } from '../../../../sharing/listings/track-record.ts';
 
-/** Only those who have bought from the feed count. Otherwise a request that its owner must refuse would spoil the record. */
+/**
+ * Returns one entry for each request of a subscription.
+ * Only buyers who have bought from the feed count, because a request that the owner must refuse would otherwise spoil the track record.
+ */
 export function subscriberDemands(tables: IndexTables, listingId: Hex, owner: Hex, sales: readonly SaleGroup[]): Demand[] {
   const buyers = new Set(sales.flatMap(({ request }) => (orderIn(request.words)?.listing === listingId ? request.buyer : [])));
   return tables.requests({ buyers: [...buyers] }).items.flatMap(({ requestId, words, deadline }) => {

@@ -1,4 +1,7 @@
-/** The owner's limit for the deposits of all offers that the program makes by itself. */
+/**
+ * Stores an owner's limit on deposits. The program automatically makes offers to the buyers of a listing, and each offer locks a deposit as
+ * a guarantee. The limit caps the sum of those deposits.
+ */
 
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';

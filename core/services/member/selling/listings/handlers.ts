@@ -1,4 +1,7 @@
-/** Handles the operations on listings. */
+/**
+ * Handles the `listing.*` operations. A listing is a dataset or feed with a price. Buyers use these operations to search and inspect
+ * listings. Owners use them to add and end listings, to approve buyers, and to limit their deposits.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { listingTexts } from '../../../../operations/catalogue.ts';
@@ -38,7 +41,10 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
     const earned = String(buyers.reduce((sum, buyer) => sum + BigInt(buyer.earned), 0n));
     return { ...listingEntryView(own), buyers, earned, obstacle: own.obstacle };
   };
-  /** Only a command fails if the listing is unsent. A window shows the blocking error, and its program tries again. */
+  /**
+   * Makes a command fail if the storage nodes have not accepted the listing.
+   * The app only shows the error, because its background task tries again.
+   */
   const requireSent = (listingId: Hex, isCommand = false) => {
     const failure = seller.unsent(listingId);
     if (isCommand && failure !== undefined) throw failure;

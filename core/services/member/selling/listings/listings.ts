@@ -1,4 +1,8 @@
-/** The owner's side of listings: publishes them, and answers their requests while the program runs (docs/spec/listings.md). */
+/**
+ * The owner's side of listings, which are datasets or feeds with a price (docs/spec/listings.md). `Selling` runs two background tasks. One
+ * sends each version of a listing to the storage nodes, where buyers find it. The other works in rounds, and answers the buyers' requests
+ * with offers. Shares, which give data to invited partners, are delivered through listings too.
+ */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -51,7 +55,7 @@ export class Selling implements Feature<'listing.'> {
   readonly #offerTask: Task;
   readonly #sendTask: Task;
   readonly #unsent = new Map<Hex, AppError>();
-  /** The listings that were compared with the nodes since the program began. */
+  /** The listings that were compared with the storage nodes' copies since the program started. */
   readonly #compared = new Set<Hex>();
   /** The problems of which the user was notified, so that each causes one notice. */
   readonly #notified = new Set<string>();
@@ -63,7 +67,7 @@ export class Selling implements Feature<'listing.'> {
     this.#offerTask = member.scheduler.add({ name: 'offers for listings', run: () => this.#round() });
     this.#sendTask = member.scheduler.add({
       name: 'listings',
-      // A home from a backup must learn of newer versions before it answers anybody.
+      // Offers start only after this task has run, because a home from a backup must first learn of newer versions of its listings.
       run: () => this.#sendAll().finally(() => this.#offerTask.resume()),
       topics: ['listings', 'shares', 'feeds'],
     });
@@ -83,14 +87,15 @@ export class Selling implements Feature<'listing.'> {
   }
 
   /**
-   * Makes a listing or its next version. The same draft again changes nothing.
-   * If the nodes do not take it, the result has a blocking error, and the running program tries again. @throws AppError `LISTING_INVALID`
+   * Publishes a listing or its next version. Repeating the same draft changes nothing.
+   * If the storage nodes do not accept it, the result carries the error, and the background task tries again.
+   * @throws AppError `LISTING_INVALID`
    */
   async publish(draft: ListingDraft): Promise<OwnListing> {
     return this.#announce(await storeDraft(this.#member.participant, draft));
   }
 
-  /** Ends a listing for good. The running program takes its open offers back. @throws AppError `LISTING_UNKNOWN` */
+  /** Ends a listing permanently. The background task then withdraws its open offers. @throws AppError `LISTING_UNKNOWN` */
   async end(listingId: Hex): Promise<OwnListing> {
     return this.#announce(await storeEnd(this.#member.participant, listingId));
   }
@@ -111,7 +116,7 @@ export class Selling implements Feature<'listing.'> {
     await this.#announce(await storePartners(this.#member.participant, listingId));
   }
 
-  /** @throws AppError `LISTING_UNKNOWN` */
+  /** Stores and publishes the owner's approval or refusal of a buyer. @throws AppError `LISTING_UNKNOWN` */
   async approve(listingId: Hex, buyer: Hex, approved: boolean): Promise<void> {
     const present = approved ? [] : (await this.buyersOf(listingId)).map((view) => view.buyer);
     await this.#announce(await storeApproval(this.#member.participant, listingId, buyer, approved, present));
@@ -138,7 +143,7 @@ export class Selling implements Feature<'listing.'> {
     return this.#offerTask.mutex(work);
   }
 
-  /** Looks for offers to make. A round covers all listings, because they share the limits. */
+  /** Starts a round of offers. A round covers all listings, because they share the owner's limits. */
   wake(): void {
     this.#offerTask.wake();
   }
@@ -178,7 +183,7 @@ export class Selling implements Feature<'listing.'> {
     return [...((await this.readBook())?.running.values() ?? [])].reduce((sum, { deposit }) => sum + deposit, 0n);
   }
 
-  /** Returns undefined without listings, and while the chain was never read. */
+  /** Returns the order book (see book.ts). Returns undefined if the owner has no listings, or if the chain has never been read. */
   async readBook(): Promise<BookState | undefined> {
     const { participant } = this.#member;
     const ids = (await storedListings(participant)).map((stored) => newestListing(stored).listingId);
@@ -209,7 +214,8 @@ export class Selling implements Feature<'listing.'> {
     try {
       const { participant } = this.#member;
       let stored = await sendListing(participant, listingId);
-      // The confirmations differ from the listing after an update, a restore or a crash.
+      // After an update, a restore or a crash, the listing may not name the partners that are confirmed in this home.
+      // In that case, send a corrected version.
       if (newestListing(stored).partnersOnly && !isSent(participant, await storePartners(participant, listingId)))
         stored = await sendListing(participant, listingId);
       await noteInHome(participant, newestListing(stored));
@@ -245,7 +251,8 @@ export class Selling implements Feature<'listing.'> {
     const listings = await storedListings(participant);
     if (listings.length === 0) return 'recheck';
     const before = this.#findings;
-    // A share gets offers only after a comparison with the storage nodes (S7). Otherwise a copy of the home could miss its end.
+    // A share gets offers only after its listing was compared with the storage nodes (rule S7).
+    // Otherwise a copy of the home could miss that the share has ended.
     const mayOffer = (stored: StoredListing) => !newestListing(stored).partnersOnly || this.#compared.has(newestListing(stored).listingId);
     this.#findings = await this.#responder.round(listings, mayOffer);
 
@@ -265,7 +272,7 @@ export class Selling implements Feature<'listing.'> {
       host.notify('notice', { about, title: say`A buyer of "${title}" gets no offer`, body: sentenceOf(error.sentences.what) });
     }
 
-    // Coins arrive without an event.
+    // Poll while coins are lacking, because the chain emits no event when coins arrive.
     const lacksCoins = [...this.#findings.values()].some(({ error }) => error?.code === 'CHAIN_INSUFFICIENT_FUNDS');
     return lacksCoins ? COINS_RECHECK_MS : 'recheck';
   }

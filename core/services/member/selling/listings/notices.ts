@@ -1,4 +1,8 @@
-/** Words the notice about a buyer who has a request for a listing, and is not admitted. */
+/**
+ * Builds the notification that an owner gets when a buyer asks for listed data but is not admitted.
+ * The buyer may be waiting for approval, or may hold the invitation to a share and wait to be confirmed as its partner.
+ * The owner is also warned if someone other than the confirmed partner has used an invitation.
+ */
 import { say } from '../../../../base/sentence.ts';
 import type { AboutView } from '../../../../operations/shapes.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';

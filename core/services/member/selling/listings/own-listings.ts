@@ -1,5 +1,7 @@
 /**
- * Stores an owner's listings in the home, and sends them to the storage nodes.
+ * Stores an owner's listings in the home, and sends them to the storage nodes, where buyers find them. A listing describes a dataset or
+ * feed with a price, and each change adds a signed version. Shares, which give data to invited partners, also use listings. If the nodes
+ * have newer versions, for example after a restored backup, this file merges them.
  * Invariant: a version is stored before any node sees it, so a retry sends the same signed version.
  */
 
@@ -42,7 +44,7 @@ import { tradeTools } from '../../home/trade-tools.ts';
 import { type KnownListing, newestCopies, newestListings, unknownListing } from '../../market/catalogue/read-listings.ts';
 import { claimOf, ownPreview, savePreviewSent } from '../../market/previews/previews.ts';
 
-/** What an owner chooses. The listing's id is `listingIdOf(owner, salt)`. */
+/** The parts of a listing that the owner chooses. The listing's id is `listingIdOf(owner, salt)`. */
 export interface ListingDraft
   extends Omit<
     Listing,
@@ -57,12 +59,14 @@ export interface ListingDraft
     | 'partners'
     | 'vouched'
   > {
-  /** Without this field, a new version of an unlisted listing is like the one before. */
+  /**
+   * Whether each buyer of an unlisted (link-only) listing needs the owner's approval. If omitted, the previous version's setting is kept.
+   */
   readonly needsApproval?: boolean | undefined;
   readonly salt: Hex;
   readonly pseudonymIndex: number;
   readonly moreColumns?: number;
-  /** The dataset that the owner gave the price, if the listing sells its copy without the original file. */
+  /** The dataset that the owner chose to sell. It is set if the listing actually sells a copy without the original file. */
   readonly sourceId?: Hex | undefined;
   /** Without this field, a new version keeps the preview of the one before. */
   readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
@@ -75,7 +79,10 @@ export interface OwnListing extends KnownListing {
 }
 
 const previewDocuments = documentFamily('listed-preview-', z.strictObject({ version: z.literal(1), text: z.string() }));
-/** Both ids are cut, because a name has at most 100 characters. Without a hash, the name is the prefix of the listing's previews. */
+/**
+ * Names the document of a preview. Both ids are shortened, because a name has at most 100 characters.
+ * Without a hash, the name is the common prefix of the listing's previews.
+ */
 const previewDocument = (listingId: Hex, hash: Hex = '0x') => previewDocuments(`${listingId.slice(2, 34)}-${hash.slice(2, 34)}`);
 const sentLater = say`The change is stored here. Vouchsafe sends it again while it is running.`;
 const mutexOf = createKeyedQueue<LocalHome>();
@@ -103,7 +110,7 @@ export function knownListing({ keysOf }: LocalHome, stored: StoredListing): Know
   return { listing, owner: account.address, secret };
 }
 
-/** Whether the nodes of the newest market have the newest version. */
+/** Whether the listing's newest version has been sent to the storage nodes of the current market. */
 export function isSent({ network }: LocalHome, stored: StoredListing): boolean {
   return stored.sent?.version === newestListing(stored).version && stored.sent.market === network.contracts.tradeMarket;
 }
@@ -155,7 +162,10 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
   });
 }
 
-/** Makes older programs refuse a home that has this listing, if they would ignore one of its rules. */
+/**
+ * Marks the home if the listing uses newer features.
+ * Older versions of Vouchsafe then refuse to open the home, instead of ignoring those rules.
+ */
 export async function noteInHome({ membership }: Participant, listing: Listing): Promise<void> {
   const { needsApproval, sealedData, absent, converted, skipped } = listing;
   if (absent || converted || skipped) await membership.noteAdaptedFeeds();
@@ -163,7 +173,10 @@ export async function noteInHome({ membership }: Participant, listing: Listing):
   if (sealedData) await membership.noteSeals();
 }
 
-/** A listing for partners stays one, and keeps its seal, its partners and its ended shares. */
+/**
+ * Returns the fields that decide who may buy under the next version.
+ * A listing for partners always stays one, and keeps its end-to-end encryption, its partners and its ended shares.
+ */
 function admissionOf(
   draft: ListingDraft,
   before: Listing | undefined,
@@ -176,7 +189,10 @@ function admissionOf(
   return draft.admits === 'link' && (draft.needsApproval ?? before?.needsApproval) ? { needsApproval: true } : {};
 }
 
-/** Tries the draft with the largest numbers and lists that a later version can have, so that version fits too. */
+/**
+ * Whether the draft is a valid listing even with the largest numbers and lists that a later version can have.
+ * This ensures that later versions fit the size limit too.
+ */
 function isValid(draft: Listing): boolean {
   const full = Array(SHARES_MAX).fill(`0x${'00'.repeat(8)}`);
   const lists = draft.partnersOnly && draft.feed && { endedShares: full, ...(draft.sealedData && { partners: full, vouched: full }) };
@@ -204,11 +220,12 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
   return listing;
 }
 
+/** Signs `content` as the listing's next version, and returns the listing with that version appended. Saves nothing. */
 async function withVersion(participant: TradingHome, stored: StoredListing, salt: Hex, content: Listing): Promise<StoredListing> {
   const { random, trade, clock } = participant;
   const sinceSeconds = Number(await whileOnline(() => trade.timeSeconds(), Math.floor(clock.nowMs() / 1000)));
   const version = (stored.versions.at(-1)?.listing.version ?? 0) + 1;
-  // A merge can take the last number, and no end could follow it.
+  // A merge can use up the last version number. No version could end the listing after that, so this one ends it.
   const listing = { ...content, version, sinceSeconds, ended: content.ended || version === VERSIONS_MAX };
   const { place } = catalogueSources(participant, stored.pseudonymIndex);
   const signed = await signListing(random, participant.keysOf(stored.pseudonymIndex).account, place, salt, listing);
@@ -217,7 +234,7 @@ async function withVersion(participant: TradingHome, stored: StoredListing, salt
 
 export const saltOf = ({ versions }: StoredListing): Hex => (versions[0] as Version).signed.salt;
 
-/** Stores the last version of a listing. The program makes no offer for it from then on. */
+/** Stores the version that ends a listing. The program makes no offer for it from then on. */
 export function storeEnd(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) =>
     newestListing(stored).ended ? stored : withVersion(participant, stored, saltOf(stored), { ...newestListing(stored), ended: true }),
@@ -225,8 +242,9 @@ export function storeEnd(participant: TradingHome, listingId: Hex): Promise<Stor
 }
 
 /**
- * A refused buyer could use the link with another pseudonym. So the first refusal makes an unlisted listing need approval,
- * and approves the `present` buyers. @throws AppError `LISTING_IS_SHARED`, `LISTING_INVALID`
+ * Stores the owner's approval or refusal of a buyer. A refused buyer could use the listing's link again under another pseudonym.
+ * So after the first refusal, an unlisted listing requires approval, and the `present` buyers are approved automatically.
+ * @throws AppError `LISTING_IS_SHARED`, `LISTING_INVALID`
  */
 export function storeApproval(
   participant: Participant,
@@ -260,12 +278,14 @@ export function storeShare(participant: LocalHome, listingId: Hex, share: Share)
   });
 }
 
-/** Returns the newest version with the tags of the partners whom this home has confirmed. */
+/**
+ * Returns the newest version with a tag for each partner whom this home has confirmed. A partner recognises its confirmation by that tag.
+ */
 function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
   const listing = newestListing(stored);
   const { account } = keysOf(stored.pseudonymIndex);
   const partners: Hex[] = [];
-  // A home from a backup lacks the later shares, whose partners may have read the feed.
+  // Keep the published tags, because a home from a backup lacks the later shares, whose partners may have read the feed.
   const vouched = new Set(listing.vouched);
   for (const { shareId, confirmed } of stored.shares ?? []) {
     if (confirmed === null) continue;
@@ -277,19 +297,26 @@ function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
   return { ...listing, partners: partners.toSorted(), ...(listing.sealedData && { vouched: [...vouched].toSorted() }) };
 }
 
-/** Says who can read a sealed share. Every partner of any version counts, also one whose share has ended or was lost in a restore. */
+/**
+ * Returns who can read a sealed (end-to-end encrypted) share.
+ * Every partner of any version counts, even one whose share has ended or was lost in a restore.
+ */
 export function audienceOfShare(participant: LocalHome, stored: StoredListing, share: Share): Audience {
   const listing = withPartners(participant, stored);
   const { account } = participant.keysOf(stored.pseudonymIndex);
   const tagOf = ({ shareId, confirmed }: Share) =>
     confirmed && partnerTag(shareKey(account, listing.listingId, shareId), confirmed.partner);
-  // A merge drops the versions that the nodes have refused, and those may be the only ones with an ended partner.
+  // Include the local confirmations too.
+  // A merge drops versions that the nodes have refused, and those may be the only ones that name a former partner.
   const confirmedHere = (stored.shares ?? []).flatMap((each) => tagOf(each) ?? []);
   const published = stored.versions.flatMap((version) => version.listing.partners ?? []);
   return audienceOf({ ...listing, partners: [...confirmedHere, ...published] }, tagOf(share));
 }
 
-/** Stores a version that shows the partners their confirmation. A listing without room for it stays as it is. */
+/**
+ * Stores a version that shows the partners that they are confirmed.
+ * Changes nothing if the listing has reached its limit of size or versions.
+ */
 export function storePartners(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
     const listing = newestListing(stored);
@@ -301,7 +328,10 @@ export function storePartners(participant: TradingHome, listingId: Hex): Promise
   });
 }
 
-/** Stores the version that ends a share. The listing of a dataset ends with it, and so does one without room for more. */
+/**
+ * Stores the version that ends a share.
+ * This ends the whole listing if it is for a dataset, or if it has no room for further versions or ended shares.
+ */
 export function storeShareEnd(participant: TradingHome, listingId: Hex, shareId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
     const listing = newestListing(stored);
@@ -324,11 +354,15 @@ function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listi
   return listing.admits === 'link' && versions.some(({ needsApproval }) => needsApproval) ? { ...listing, needsApproval: true } : listing;
 }
 
-/** Returns the version on which a change builds. A home from a backup first adopts the newer ones. @throws AppError `LISTING_UNKNOWN` */
+/**
+ * Returns the newest version, as the base for a change.
+ * It first adopts newer versions from the storage nodes, which a home from a backup may lack.
+ * @throws AppError `LISTING_UNKNOWN`
+ */
 export async function currentListing(participant: TradingHome, listingId: Hex): Promise<Listing> {
   const adopted = (stored: StoredListing) =>
     rebase(participant, stored).catch((error: unknown) => {
-      // Sending the change asks the nodes again, and reports this error.
+      // The error can be ignored here, because sending the change asks the nodes again and reports it.
       if (isAppError(error)) return stored;
       throw error;
     });
@@ -340,7 +374,7 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
   await change(participant, listingId, (stored) =>
     rebase(participant, stored).catch((error: unknown) => {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE') || isSent(participant, stored)) throw error;
-      // A command fails with this error, and its user must know that the change is still sent.
+      // A command fails with this error, so it must say that the change is stored and will be sent later.
       throw new AppError('CATALOGUE_UNREACHABLE', { ...error.sentences, consequence: sentLater }, { cause: error });
     }),
   );
@@ -362,7 +396,7 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
     const failure = await sendToProxies(sources, async (node) => {
       for (const { signed } of missing)
         await node.putListing(signed).catch((error: unknown) => {
-          // The newest version replaces an older one that differs between the nodes.
+          // A node may hold a different copy of an older version. That is harmless, because the newest version replaces it.
           if (signed.version === listing.version || (error as AppError).code !== 'PROXY_ENTRY_OUTDATED') throw error;
         });
       if (claim && box) await node.putListingPreview(listingId, claim.hash, box);
@@ -386,7 +420,9 @@ function notSentError(failure: AppError): AppError {
   });
 }
 
-/** Adopts the newer versions at the storage nodes, which a home from a backup lacks. Its unsent change then comes after them. */
+/**
+ * Adopts the newer versions at the storage nodes, which a home from a backup lacks. An unsent local change is then applied on top of them.
+ */
 async function rebase(participant: TradingHome, stored: StoredListing): Promise<StoredListing> {
   const own = newestListing(stored);
   const copies = await newestCopies(catalogueSources(participant, stored.pseudonymIndex), own.listingId);
@@ -402,13 +438,16 @@ async function rebase(participant: TradingHome, stored: StoredListing): Promise<
   if (own.version > sent && !newer.ended)
     return withVersion(participant, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
   const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
-  // The nodes may have hidden this version while the home ended the listing or a share. An end is never undone.
+  // The nodes may have hidden this version while this home ended the listing or a share. An end must never be undone, so we apply it again.
   const merged = newer.partnersOnly ? withStrictest(newer, newer, own) : newer;
   const strictest = { ...merged, ended: merged.ended || own.ended };
   return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(participant, adopted, foreign.salt, strictest);
 }
 
-/** Applies an unsent change of a feed to a newer version. Otherwise a new price would bring back the conditions of the backup. */
+/**
+ * Applies the fields that `own` has changed since `base` to a newer version of a feed's listing.
+ * Otherwise changing the price in a restored home would also bring back the backup's old conditions.
+ */
 function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): Listing {
   if (base === undefined || own.feed === null) return own;
   const from = (...fields: (keyof Listing)[]) => (fields.every((field) => isDeepStrictEqual(own[field], base[field])) ? newer : own);
@@ -443,7 +482,11 @@ async function versionsUpTo(participant: TradingHome, pseudonymIndex: number, ne
   return versions;
 }
 
-/** Fetches the listings that the home lacks. Approvals and refusals of buyers are not at the nodes. @throws AppError `CATALOGUE_*` */
+/**
+ * Downloads the owner's listings that the home lacks.
+ * Approvals and refusals of buyers cannot be restored, because the storage nodes do not have them.
+ * @throws AppError `CATALOGUE_*`
+ */
 export async function restoreListings(participant: Participant): Promise<void> {
   for (const { index: pseudonymIndex, address } of participant.pseudonyms)
     for (const newest of await newestListings(catalogueSources(participant, pseudonymIndex), 'own')) {

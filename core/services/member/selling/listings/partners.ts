@@ -1,4 +1,8 @@
-/** Applies the rules of shares to an owner's home (docs/spec/shares.md). */
+/**
+ * Checks, on the owner's side, that shared data reaches only the confirmed partner (docs/spec/shares.md).
+ * A share gives a dataset or feed to one invited member. That member's request carries a claim, which proves that it holds the invitation.
+ * This file verifies claims, and rechecks a drafted offer against the share's rules before it is sent.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
@@ -20,7 +24,10 @@ import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
-/** A confirmation is valid only with the epoch in this file (S3). No backup of any version holds the file, so every restore loses it. */
+/**
+ * This file holds a random value, the epoch. A partner's confirmation is valid only with the current epoch.
+ * No backup includes the file, so after every restore the owner must confirm its partners again (rule S3).
+ */
 const epochFile = ({ home }: LocalHome) => join(home, 'share-epoch');
 
 export async function loadEpoch(participant: LocalHome): Promise<string | null> {
@@ -36,7 +43,10 @@ export async function ensureEpoch(participant: LocalHome): Promise<string> {
   return epoch;
 }
 
-/** A dataset's listing has one share. Its id follows from the listing's, so a restore from the recovery phrase finds it. */
+/**
+ * Returns the only share of a dataset's listing.
+ * Its id is derived from the listing's id, so a restore from the recovery phrase can find it.
+ */
 export function firstShareOf({ listingId, sinceSeconds }: Listing): Share {
   const shareId = listingId.slice(0, 18) as Hex;
   return { shareId, with: '', createdAtMs: 1000 * sinceSeconds, firstVersion: 1, fromMs: null, untilMs: null, confirmed: null };
@@ -56,10 +66,13 @@ interface Ordered {
   readonly order: Order;
 }
 
-/** Each round looks at the same requests, and recovering a signer is slow. */
+/** Caches who made each claim, because every round of offers checks the same requests, and recovering a signer is slow. */
 const claimants = new WeakMap<ShareClaim, Hex | null>();
 
-/** Returns the share that the request claims, and its claimant. Returns undefined unless the claim is valid for this listing (S1, S8). */
+/**
+ * Returns the share that a request claims, and the member who claims it. Returns undefined unless the claim is valid for this listing (rule
+ * S1). For a sealed share, the buyer must also have signed its encryption key (rule S8).
+ */
 export function validClaim(participant: LocalHome, stored: StoredListing, { buyer, order }: Ordered): Claimed | undefined {
   const { share: claim, version } = order;
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
@@ -80,11 +93,14 @@ export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWor
   return request && order ? { buyer: request.buyer, order } : undefined;
 }
 
-/** Whether a draft would bypass a share's rules: it was made by hand, or before an end or a restore. */
+/**
+ * Whether a drafted offer would bypass a share's rules, for example because it was made by hand, or before the share ended or the home was
+ * restored.
+ */
 export async function breaksShare(participant: ReadingHome, sale: SaleWork): Promise<boolean> {
   const shared = async () => (await storedListings(participant)).filter((stored) => newestListing(stored).partnersOnly);
   if ((await shared()).length === 0) return false;
-  // The chain can hold up this read until the share has ended, so the listing is read after it.
+  // Reading the order may wait for the chain, and the share can end meanwhile. So the listing is loaded again afterwards.
   const ordered = await orderOfSale(participant, sale);
   const stored = (await shared()).find((each) => newestListing(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
   if (stored === undefined) return false;
@@ -92,7 +108,8 @@ export async function breaksShare(participant: ReadingHome, sale: SaleWork): Pro
   const listing = newestListing(stored);
   const claimed = sale.listed && ordered && validClaim(participant, stored, ordered);
   if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(participant)) !== null) return true;
-  // A forged chain could put a running share's request in the place of an ended one's.
+  // The draft must be encrypted for this claim's key, because a forged chain could replace an ended share's request with that of a running
+  // share.
   if (claimed.partnerKey !== sale.listed?.seal?.partnerKey) return true;
   if (listing.feed === null) return false;
   const period = sale.listed?.delivery?.period;

@@ -1,6 +1,8 @@
 /**
- * Answers the requests for an owner's listings (docs/spec/listings.md). Each offer is an ordinary job of the agenda.
- * A round stores no progress of its own. It compares the chain and the stored offers with the rules, so it is safe to repeat.
+ * Automatically makes offers to the buyers who have ordered an owner's listings, that is, its datasets and feeds with a price
+ * (docs/spec/listings.md). Each round goes through all buyers, withdraws stale offers, and drafts new ones within the owner's limits.
+ * Each offer then runs as an ordinary background job. A round stores no progress of its own.
+ * It compares the order book (book.ts) and the stored offers with the rules, so it is safe to repeat.
  */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
@@ -43,13 +45,13 @@ export interface Findings {
   error: AppError | undefined;
   /** The buyers who ask, and are not admitted. */
   readonly unadmitted: Buyer[];
-  /** Changes whenever the listing's buyers look different in a view. */
+  /** A fingerprint of the listing's buyers. When it changes, the views must be refreshed. */
   state: string;
 }
 
 interface Round {
   readonly listings: readonly StoredListing[];
-  /** The buyers whose offers this round took back to make room. The book does not know that yet. */
+  /** The buyers whose offers this round has withdrawn to free their deposits. The order book does not show that yet. */
   readonly displaced: Set<Hex>;
   readonly book: BookState;
   /** The offers on the chain, and those that are being made. */
@@ -81,7 +83,7 @@ export class Responder {
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
-  /** The markets whose judges are known to pay sealed sales. */
+  /** The markets whose judges are known to support sealed (end-to-end encrypted) sales. */
   readonly #sealingMarkets = new Set<Hex>();
 
   constructor(member: Member, book: Book, requestRound: () => void) {
@@ -90,7 +92,10 @@ export class Responder {
     this.#requestRound = requestRound;
   }
 
-  /** A listing for which `mayOffer` is false only has its stale offers taken back. @throws AppError `CHAIN_UNREACHABLE` */
+  /**
+   * Runs one round over all listings. If `mayOffer` is false for a listing, its stale offers are withdrawn, but no new ones are made.
+   * @throws AppError `CHAIN_UNREACHABLE`
+   */
   async round(listings: readonly StoredListing[], mayOffer: (stored: StoredListing) => boolean): Promise<Map<Hex, Findings>> {
     const { participant, closing } = this.#member;
     const round = await participant.index.reading(() => this.#readRound(listings));
@@ -99,7 +104,7 @@ export class Responder {
       const findings: Findings = { error: undefined, unadmitted: [], state: '' };
       all.set(newestListing(stored).listingId, findings);
       const buyers = await listBuyers(participant, stored, round.book, round.now);
-      // Those who have paid get the room below the limit of deposits first.
+      // Buyers who have paid before are served first, in case the limit of deposits does not allow offers to all.
       for (const buyer of buyers.sort((left, right) => Number(hasPaidIn(round, right)) - Number(hasPaidIn(round, left)))) {
         closing.throwIfAborted();
         const open = [...round.book.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
@@ -121,7 +126,7 @@ export class Responder {
     const nowMs = participant.clock.nowMs();
     for (const [name, { atMs }] of this.#failed) if (Math.abs(nowMs - atMs) >= 2 * SLOW_RETRY_MS) this.#failed.delete(name);
 
-    // The documents come first. An offer that moves on meanwhile is then in the book.
+    // Read the stored offers before the book. If an offer reaches the chain in between, the book then includes it.
     const storedSales = new Map((await sales(participant)).map((work) => [work.offerId, work]));
     const book = await this.#book.read(listings.map((stored) => newestListing(stored).listingId));
     const running = new Map(book.running);
@@ -156,7 +161,7 @@ export class Responder {
     const own = () => open().filter((offer) => offer.listingId === listingId);
     const stale = staleOffers(own().filter(isAutomatic), asks?.request.requestId);
     for (const offer of stale) await this.#takeBack(round, stored, offer);
-    // The buyer may have bought a stale offer at the last moment. The next round knows that.
+    // After withdrawing an offer, wait for the next round, which will know whether the buyer bought it at the last moment.
     if (stale.length > 0 || asks === undefined || !mayOffer) return;
 
     const errors: unknown[] = [];
@@ -184,12 +189,15 @@ export class Responder {
       });
     }
 
-    // The retention may delete a period while its offer is being made. The owner need not hear of that.
+    // A feed may delete an expired dataset while its offer is being made. That error is not reported to the owner.
     const error = errors.find((each) => isAppError(each) && (each.code !== 'DATASET_DELETED' || asks.listing.feed === null));
     if (error !== undefined) throw error;
   }
 
-  /** Takes back old offers of other buyers, if the deposit does not fit otherwise. @throws AppError `LISTING_DEPOSIT_LIMIT` */
+  /**
+   * Withdraws old offers to other buyers, if the new deposit would otherwise exceed the owner's limit.
+   * @throws AppError `LISTING_DEPOSIT_LIMIT`
+   */
   async #makeRoom(round: Round, buyer: Buyer, deposit: bigint): Promise<void> {
     const fits = () => roomForDeposits(deposit, lockedIn(round), round.limit) > 0;
     if (fits()) return;
@@ -236,14 +244,17 @@ export class Responder {
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 
-  /** Whether the buyer and its claimant are still enrolled. A revoked partner's mandate for its delegate is void (S7). */
+  /**
+   * Whether the buyer, and the partner for whom it acts in a share, are still enrolled.
+   * If the partner is revoked, nobody may receive data on its behalf (rule S7).
+   */
   async #isLive({ buyer, claimed }: Buyer, now: bigint): Promise<boolean> {
     const addresses = new Set([buyer, claimed?.claimant ?? buyer]);
     const entities = await Promise.all([...addresses].map((address) => this.#member.participant.chain.entity(address)));
     return entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now);
   }
 
-  /** An older judge would find a sealed sale at fault. */
+  /** Checks that the market's judges support sealed sales. An outdated judge would rule such a sale against the owner. */
   async #requireJudges(market: Hex): Promise<void> {
     if (this.#sealingMarkets.has(market)) return;
     await requireSealingJudges(this.#member.participant, market, 'now');

@@ -1,4 +1,8 @@
-/** Shows an owner what a part would hold, and what the buyer of an offer would get. */
+/**
+ * Shows an owner, before an offer is made, what the buyer would get and what would become public.
+ * The offered data is often a part, which holds only chosen columns and a time range of a source dataset.
+ * The view also explains how the part differs from its source, and what else the original imported file would reveal.
+ */
 
 import type { CutContents } from '../../../../adapters/datasets/table-cut.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -53,7 +57,7 @@ export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[],
   ];
 }
 
-/** Works offline for a request that this home has seen. */
+/** Describes the data that an offer would hold, without making the offer. Works offline for a request that this home has seen. */
 export async function offerContents(participant: Participant, query: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
   const requestId = query.requestId as Hex;
   const source = await tableOfDataset(participant, query.datasetId as Hex);

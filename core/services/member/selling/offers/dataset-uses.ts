@@ -1,6 +1,7 @@
 /**
- * Finds out what the user's earlier offers mean for a new one. Two offers of one dataset conflict if either offer is exclusive.
- * Datasets that overlap count as one dataset, and the offer of a part counts as an offer of its source.
+ * Finds out how an owner's earlier offers affect the requests that a dataset matches. The request may already be answered, or a new offer
+ * may conflict with an earlier one because either of them is exclusive (for one buyer only). Datasets with readings in common count as one
+ * dataset. Offering a part, which is an excerpt of a dataset, counts as offering its source.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';
@@ -27,15 +28,16 @@ export interface DatasetUses {
   /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
   hasOffer(requestId: Hex, datasetId?: Hex): boolean;
   /**
-   * Returns the matcher's verdict, unless an earlier offer conflicts at the time `now`.
-   * The verdict is `answered` if the dataset is offered or sold for the request, or if it lacks a unit and its copy is.
+   * Returns the verdict of `match`, unless an earlier offer conflicts at the time `now`.
+   * The verdict is `answered` if the dataset is already offered or sold for the request.
+   * The same holds if the dataset lacks a unit, and another import of the same file was offered instead.
    */
   verdictOf(known: KnownRequest, datasetId: Hex, match: DatasetMatch, now: bigint): Pick<MatchView, 'verdict' | 'onlyAsPart'>;
 }
 
 const uses = memoized<DatasetUses>();
 
-/** Returns the same object until the user's offers or datasets change. Works offline. */
+/** Loads the user's earlier offers. The result is cached until the offers or datasets change. Works offline. */
 export async function loadDatasetUses(participant: ReadingHome): Promise<DatasetUses> {
   const all = await sales(participant);
   const inputs = [all, await datasets(participant), await copiedDatasets(participant), revisionsOf(participant).own];

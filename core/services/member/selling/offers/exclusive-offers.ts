@@ -1,6 +1,8 @@
 /**
- * Applies the rule for exclusive sales to all of the owner's datasets that overlap (core/sharing/trade/overlap.ts).
- * The check before a draft saves needless work. The check before sending is the one that counts, because drafts are not on the chain.
+ * Protects exclusive sales, in which one buyer is the only buyer of the data. The market enforces this for a single dataset, but an owner
+ * can have several datasets with readings in common (core/sharing/trade/overlap.ts). This file applies the rule across all of them. It
+ * checks before an offer is drafted, to save needless work. The decisive check comes just before sending, because drafts are not on the
+ * chain.
  */
 
 import { AppError } from '../../../../base/app-error.ts';
@@ -26,7 +28,7 @@ type Terms = Pick<RequestTerms, 'exclusiveUntil'>;
 
 /** The trade that prevents an offer. `isSure` is false if it is unknown whether its dataset overlaps the offered one. */
 interface Blocker {
-  /** `listed`: the delegate has a copy on sale. */
+  /** `listed` means that a copy is on sale by the member's delegate, the second home that sells while the app is locked. */
   readonly conflict: ExclusiveConflict | 'listed';
   readonly datasetId: Hex;
   readonly exclusiveUntil: bigint;
@@ -34,8 +36,8 @@ interface Blocker {
 }
 
 /**
- * Finds all datasets that overlap the readings, including the dataset that holds them.
- * Only exclusive trades can block an ordinary `request`, so the search then skips the chain's other offers.
+ * Finds all datasets that overlap the readings described by `footprint`, including the dataset that holds them.
+ * Only exclusive trades can block a non-exclusive `request`, so the search then skips the chain's other offers.
  */
 export async function overlapping(participant: ReadingHome, footprint: Footprint, request?: Terms): Promise<Overlapping> {
   const owners = participant.pseudonyms.map(({ address }) => address);
@@ -68,7 +70,7 @@ export async function blockerAmong(participant: ReadingHome, request: Terms, { y
 
     const [worst] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
     const ofCopy = await copyOnSale(participant, request, datasetIds, datasetIds === yes);
-    // The owner takes a copy's open offers back by ending its sale.
+    // Report the copy's sale in preference to open offers, because the owner withdraws a copy's offers by ending its sale.
     const blocker = worst?.conflict === 'offered' ? (ofCopy ?? worst) : (worst ?? ofCopy);
     if (blocker !== null) return blocker;
   }
@@ -99,7 +101,10 @@ export async function requireFree(
 
 const mutexOf = createKeyedQueue<TradingHome>();
 
-/** Returns an outbox that sends the offer only if no other dataset's trade conflicts. The market checks the offered dataset itself. */
+/**
+ * Wraps the outbox, which sends transactions, so it sends an offer only if no trade of another dataset conflicts.
+ * The market checks the offered dataset itself.
+ */
 export function guardedOutbox(
   participant: TradingHome,
   outbox: TradeTools['outbox'],
@@ -131,8 +136,9 @@ async function finishOffers({ outbox }: TradingHome, except?: string): Promise<v
 }
 
 /**
- * Marks a dataset as on sale by the delegate, which cannot ask this home before each offer.
- * It checks a marked dataset too, because a mark from a backup can be older than an exclusive sale.
+ * Marks a dataset as on sale by the delegate, which blocks exclusive offers here.
+ * The mark is needed because the delegate cannot ask this home before each offer.
+ * A dataset that is already marked is checked again, because a mark from a backup can be older than an exclusive sale.
  * @throws AppError `LISTING_EXCLUSIVE`, `CHAIN_UNREACHABLE`
  */
 export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promise<void> {
@@ -154,7 +160,7 @@ export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promis
 
 async function settledBlocker(participant: TradingHome, request: Terms, among: Overlapping): Promise<Blocker | null> {
   if ((await blockerAmong(participant, request, among)) === null) return null;
-  // The market treats an expired offer as open until it is settled.
+  // The market treats an expired offer as open until it is settled, so we settle our expired offers and check again.
   for (const other of [...among.yes, ...among.unknown])
     for (const offer of (await participant.index.offers({ datasetId: other, states: ['open', 'sold'] })).items) {
       const own = participant.pseudonyms.find(({ address }) => address === offer.owner);

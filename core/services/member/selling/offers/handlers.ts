@@ -1,4 +1,7 @@
-/** Handles an owner's operations: finding requests that its data meets, and making offers. Each offer runs as a job of the agenda. */
+/**
+ * Handles the operations with which an owner finds buyers' requests that its data meets, and makes offers for them.
+ * Each offer runs as a job of the agenda, the stored queue of background work, so it continues after a restart.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
@@ -27,7 +30,7 @@ export function offerHandlers(member: Member) {
     'requirement.open': async (query, { isCommand, signal }) => {
       if (isCommand) {
         requireUpgraded(participant);
-        // A command fails instead of listing old requests.
+        // Read the chain first, so a command fails while offline instead of listing outdated requests.
         await participant.trade.timeSeconds();
         await removeCopies(participant, signal);
       }
@@ -64,11 +67,12 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
   const { participant } = member;
   const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
   requireUpgraded(participant);
-  // The prover's process starts on another core while the offer is checked.
+  // Start the prover's process now, so it loads on another core while the offer is checked.
   if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
   const choices = { ...accepted, columns: columns ?? undefined };
-  // A window's user has seen that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+  // Whether the offer may record the dataset on the chain. In the app, the user has been shown that it will.
+  // A script must ask for it, with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const hasPreview = query.preview !== undefined;
   if (part !== undefined && hasSeals(participant)) {
@@ -83,7 +87,8 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
       : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
 
-  // A running job would overwrite a new draft, and send the preview that the owner no longer wants.
+  // Refuse to change the preview while the offer's job is running.
+  // The job would overwrite the new draft, and send the preview that the owner no longer wants.
   const known = await loadActiveSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
   if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
     throw otherPreviewError(known);
@@ -97,7 +102,7 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
 
 async function continueOffer(member: Member, offerId: string, caller: Caller): Promise<OfferView> {
   const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
-  // The offer is in progress from now on, but its first proof can take long.
+  // Show the offer in the app now, because its first proof can take a long time.
   member.changed('offers');
   await attending;
   return requireOfferView(member, offerId, { side: 'owner' }, caller);

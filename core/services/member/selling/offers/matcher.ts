@@ -1,6 +1,6 @@
 /**
- * Finds out which of the user's datasets meet a request. No data leaves this machine.
- * A dataset with rows outside the requested period is matched by the part within that period.
+ * Finds out which of an owner's datasets meet the conditions of a buyer's request. No data leaves this machine.
+ * If a dataset fails and has rows outside the requested time range, the part within that range is tried too.
  * Requests and datasets never change, so each pair is matched only once.
  */
 
@@ -48,7 +48,7 @@ export class Matcher {
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
   readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
   readonly #indexes = new Map<Hex, number>();
-  /** For each request, the matches of the tables so far, by index, and the mutex under which their parts are tried. */
+  /** For each request, the results so far, in the order of `#tables`. The mutex makes sure that parts are tried one at a time. */
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
   readonly #candidates = memoized<readonly Candidate[]>();
 
@@ -64,9 +64,9 @@ export class Matcher {
   }
 
   /**
-   * Lists the datasets, the recorded ones first and then by name. Returns the same array until one of them changes.
-   * Skips datasets whose files are missing, and version 1 datasets that were recorded again as version 2.
-   * Also skips the parts that were made for offers, because their sources stand for them, and sealed datasets.
+   * Lists the datasets that can be offered, the recorded ones first and then by name. Returns the same array until one of them changes.
+   * Skips datasets whose files are missing, version 1 datasets that were recorded again as version 2, and datasets that are sealed for a
+   * partner. Parts that were cut for offers are skipped too, because their source datasets are listed.
    */
   async candidates(): Promise<readonly Candidate[]> {
     const works = await datasets(this.#participant);
@@ -119,7 +119,7 @@ export class Matcher {
     return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });
   }
 
-  /** Forgets the matches of all other requests. */
+  /** Drops the cached matches of all requests that are not in `requestIds`. */
   retainOnly(requestIds: ReadonlySet<Hex>): void {
     for (const requestId of this.#matches.keys()) if (!requestIds.has(requestId)) this.#matches.delete(requestId);
   }
@@ -132,7 +132,7 @@ export class Matcher {
     return known;
   }
 
-  /** Adds a dataset's table. Returns a reason if there is no table, and the dataset is listed all the same. */
+  /** Reads a dataset's columns into `#tables`. If the dataset has no usable table but should still be listed, returns the reason. */
   async #read(work: DatasetWork): Promise<'unchecked' | 'unreadable' | undefined> {
     const { datasetId, version } = work;
     const { tables, documents } = this.#participant;

@@ -1,4 +1,7 @@
-/** Finds the dataset that an offer holds. If that is a part which does not exist yet, the offer makes it. */
+/**
+ * Determines which dataset an offer will sell. The owner can offer a whole dataset, or a part, which is a new dataset with only some of its
+ * columns and a time range. If an equal part already exists, it is reused. Otherwise this file creates it.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PartChoice } from '../../../../operations/parts.ts';
@@ -12,7 +15,7 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';
 import { askedCut } from './requested-part.ts';
 
-/** Without `part`, the whole dataset is offered. `columns` has positions of that dataset. */
+/** The owner's choice. Without `part`, the whole source dataset is offered. `columns` holds positions in the source dataset. */
 interface OfferedChoice {
   readonly columns?: readonly number[] | undefined;
   readonly part?: PartChoice | undefined;
@@ -28,7 +31,10 @@ interface OfferedData {
   readonly positions: readonly number[];
 }
 
-/** Changes nothing. @throws AppError `OFFER_NOT_MET` if a requested column is missing, `PART_INVALID`, `PART_EMPTY` */
+/**
+ * Works out which data an offer would hold, without changing anything.
+ * @throws AppError `OFFER_NOT_MET` if a requested column is missing, `PART_INVALID`, `PART_EMPTY`
+ */
 export async function offeredData(
   participant: ReadingHome,
   requestId: Hex,
@@ -51,7 +57,8 @@ export async function offeredData(
 }
 
 /**
- * Returns the part for an offer, and makes it if needed. A record is permanent, so this first checks that the offer is possible.
+ * Returns the part for an offer, and creates it if needed.
+ * It first checks that the offer is possible, because the part will be recorded on the chain permanently.
  * @throws the errors of {@link offeredData} and {@link requireOfferable}
  */
 export async function partForOffer(

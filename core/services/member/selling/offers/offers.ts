@@ -1,4 +1,8 @@
-/** Checks, drafts, sends and takes back an owner's offers in a version 2 network. Every action is safe to repeat. */
+/**
+ * The owner's side of an offer on the current market (version 2).
+ * This file checks that a dataset meets a buyer's request, stores a draft, proves the conditions, and sends or withdraws the offer.
+ * The owner's stored record of an offer is called a sale. Every action is safe to repeat.
+ */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
@@ -53,7 +57,7 @@ export interface Trial {
 /**
  * Checks on this machine whether the owner's dataset meets a request.
  * `chosen` has the position of the dataset's column for each requested column. By default, columns are matched by their titles.
- * With `part`, it checks the part that the request asks for.
+ * With `part`, it checks only the columns and the time range that the request asks for.
  */
 export async function tryRequest(
   participant: ReadingHome,
@@ -99,7 +103,8 @@ export async function requireOfferable(
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request, requirement } = published;
   requireCurrentJudges(participant.network, request.market);
-  // An order has chosen its owner, and must not put an error on that owner's listing.
+  // Skip the check of the owner's confirmed name if the request orders a listing.
+  // That buyer has already chosen the owner, and must not be able to cause an error on the listing.
   if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
 
   // Offline, the checks of the enrolment and of exclusive trades are skipped. Both are repeated when the offer is sent.
@@ -183,8 +188,8 @@ export async function requireSale({ documents }: LocalHome, offerId: string): Pr
 }
 
 /**
- * Advances an offer through its steps: prove, make the grant, collect the proxies' receipts, and submit.
- * If the offer has expired, the function settles it, which ends the offer on the chain.
+ * Advances an offer through its steps: prove the conditions, make the re-encryption key, collect the storage nodes' promises to deliver,
+ * and submit. If the offer has expired, the function settles it, which ends the offer on the chain.
  */
 export async function advanceSale(participant: TradingHome, offerId: string, watch: Watch = {}): Promise<SaleWork> {
   const work = await requireSale(participant, offerId);

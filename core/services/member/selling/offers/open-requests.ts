@@ -1,4 +1,7 @@
-/** Lists the open requests of all buyers, and says how well the user's datasets fit each of them. */
+/**
+ * Lists the open requests of all buyers for an owner, and ranks them by how well the owner's datasets meet their conditions.
+ * It also finds the best datasets for one request, and counts the requests that each dataset could answer.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
@@ -30,7 +33,7 @@ interface MatchContext {
   readonly now: bigint;
 }
 
-/** No event marks the end of an exclusive sale, so a ranking is made again after this time. */
+/** How long a ranking is cached at most. It must expire, because the chain emits no event when an exclusive sale ends. */
 const RANKING_SECONDS = 600n;
 const opens = memoized<Open>();
 const rankings = { all: memoized<readonly Row[]>(), ofDataset: memoized<readonly Row[]>() };
@@ -100,12 +103,12 @@ async function openAt({ participant }: Member, now: bigint): Promise<Open> {
   const { index, network } = participant;
   const markets = network.markets.flatMap(({ address }) => (isEarlierMarket(network, address) ? [] : address));
   const filter = { openAt: now, markets };
-  // The count changes when a request expires, which no event says.
+  // The count is part of the cache key, because the chain emits no event when a request expires.
   const counted = await whileOnline(() => index.requests(filter, { limit: 0 }), null);
   if (counted !== null)
     return opens(participant, [revisionsOf(participant).all, counted.total], async () => {
       const { items } = await index.requests(filter);
-      // The owner of a listing answers its requests. Other owners would only lock a deposit in vain.
+      // Omit requests that order a specific listing. That listing's owner answers them, so other owners would lock a deposit in vain.
       const { orderIn } = await import('../../../../sharing/listings/order.ts');
       return checkedOpen(participant, items.filter(({ words }) => orderIn(words) === null).reverse());
     });
@@ -119,7 +122,7 @@ async function matchContext({ participant }: Member, now: bigint, only?: Hex): P
   return { candidates, uses: await loadDatasetUses(participant), now };
 }
 
-/** Sorts the requests by fit, and then by deadline. Leaves out requests whose words do not match their hash. */
+/** Sorts the requests by fit, and then by deadline. Omits requests whose description does not match their hash on the chain. */
 async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Promise<readonly Row[]> {
   if (open.length === 0) return [];
   const context = await matchContext(member, now, only);
@@ -134,7 +137,10 @@ async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Pro
   });
 }
 
-/** With `only`, `best` is the match of that dataset, even if it cannot be offered. */
+/**
+ * Finds the user's best dataset for a request, and how well it fits.
+ * With `only`, `best` is the match of that dataset, even if it cannot be offered.
+ */
 async function rowOf(member: Member, known: KnownRequest, context: MatchContext, only?: Hex) {
   const { candidates, uses } = context;
   const { request } = known;

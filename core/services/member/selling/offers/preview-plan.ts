@@ -1,4 +1,8 @@
-/** Shows an owner a preview before it is sent, and what it reveals together with earlier previews of the same readings. */
+/**
+ * Shows an owner the preview that buyers would see before paying, such as a chart or some rows.
+ * Several previews of the same readings can reveal more than each one alone.
+ * So this file also finds the earlier previews of those readings, and shows them combined with the new one.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
@@ -18,7 +22,7 @@ import { joinPreviews, ownPreviewView, type PlacedPreview } from '../../market/p
 
 type Plan = ResponseOf<'offer.planPreview'>;
 
-/** Each earlier preview costs one read of its table. */
+/** The most earlier previews that are combined, because each one needs a read of its table. */
 const EARLIER_MAX = 10;
 
 export async function planPreview(participant: Participant, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
@@ -50,7 +54,10 @@ interface SentPreview extends Pick<PlacedPreview, 'sources'> {
   readonly level: PreviewLevel;
 }
 
-/** Lists the sent previews that share a column with these readings, and may share a moment. Those of deleted datasets count too. */
+/**
+ * Lists the sent previews that have a column in common with these readings, and may overlap them in time.
+ * Previews of deleted datasets count too.
+ */
 async function overlappingPreviews(participant: LocalHome, footprint: Footprint): Promise<SentPreview[]> {
   const { yes, unknown } = (await overlapFinder(participant, await datasetsPreviewed(participant)))(footprint);
   const known = await lineages(participant);

@@ -1,4 +1,8 @@
-/** Works out the part of a dataset that a request asks for: the columns that answer it, the time column, and the rows of its period. */
+/**
+ * Works out the part of a dataset that a buyer's request asks for, so the owner need not sell more than that.
+ * The part holds the requested columns, the time column, and the rows in the requested time range. Such a selection is called a cut.
+ * This file also computes the part's statistics (facts), to check them against the request's conditions.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { CutChoice } from '../../../../dataset/table/cut-choice.ts';
@@ -21,10 +25,13 @@ export async function readKnownColumns(participant: LocalHome, work: DatasetWork
   return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
 }
 
-/** Returns the cut for an offer. `asked` has the positions of the columns that answer the request. */
+/**
+ * Combines the owner's choice with the request's columns and time range into one cut.
+ * `asked` has the positions of the columns that answer the request.
+ */
 export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
   const { original: _, ...own } = part;
-  // A table without times fails a request for a period, and the dry run says so.
+  // A table without a time column cannot be cut by time. It simply fails such a request, and the dry run reports that.
   const period = columns.some(({ kind }) => kind === 'time') ? askedPeriod(requirement) : {};
   return {
     ...own,
@@ -49,7 +56,8 @@ export async function askedFacts(
   const { columns } = await tables.document(datasetId);
   const asked = positions.filter((position): position is number => position !== null && position < columns.length);
   const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
-  // Added columns matter only in a thinned part, where they decide which intervals have a row.
+  // Ignore the owner's extra columns, unless the part is reduced to one row per interval.
+  // In that case, they decide which intervals have a row.
   const narrowed = part.every ? part : { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
   const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });

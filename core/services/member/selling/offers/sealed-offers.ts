@@ -1,4 +1,8 @@
-/** Keeps sealed datasets and sealed listings together, and describes their offers (docs/spec/sealed-shares.md). */
+/**
+ * Checks and describes the offers of sealed shares (docs/spec/sealed-shares.md). A sealed share has an inner layer of encryption, so only
+ * the owner and its partner can read the data, and the network's operator cannot. A sealed dataset may be offered only under the listing
+ * for which it was sealed. The offer's description carries the inner key, encrypted for the partner.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -15,8 +19,8 @@ import { requireUnsealed } from '../../data/datasets/datasets.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /**
- * Refuses an offer unless its dataset and its listing are both unsealed, or sealed for each other.
- * A forged chain can change a request at any time, so the caller must use this very `request` for the proof.
+ * Refuses an offer unless its dataset and its listing are both unsealed, or the dataset was sealed for this listing.
+ * A forged chain can change a request at any time, so the caller must use this same `request` object for the proof.
  * @throws AppError `DATASET_SEALED`, `OFFER_NOT_SEALED`
  */
 export function requireSealKept(dataset: DatasetWork, request: TradeRequest, listed: SaleWork['listed']): void {
@@ -28,7 +32,7 @@ export function requireSealKept(dataset: DatasetWork, request: TradeRequest, lis
   const purpose = sealed && { listingId: listingIdOf(owner, sealed.listingSalt), period: sealed.period };
   if (!isSealedFor(purpose, { listingId: listed.listingId, period: listed.delivery?.period ?? null }))
     throw notSealed(say`The dataset "${dataset.name}" was not sealed for this share.`);
-  // With other conditions, the operator could find a statistic of a proved column by bisection.
+  // Prove only the agreed conditions. By varying them, the operator could find a statistic of a column by bisection.
   if (String(request.requirementHash) !== listed.seal.requirementHash || request.everyReading !== listed.seal.everyReading)
     throw notSealed(say`The chain has changed the conditions of your partner's request.`);
 }
@@ -41,7 +45,10 @@ function notSealed(what: ReturnType<typeof say>): AppError {
   });
 }
 
-/** Returns null if the description is too long for the market. It has no extent, rounding or outliers, which are inside the seal. */
+/**
+ * Returns the public description of a sealed offer, or null if it is too long for the market.
+ * It omits the table's extent, rounding and outliers, which only the partner may see.
+ */
 export async function describeSealedOffer(
   { keysOf, random }: LocalHome,
   { offerId, datasetId, pseudonymIndex, listed }: SaleWork,

@@ -1,4 +1,7 @@
-/** Finds the readings that still need proofs: for an offer that the owner considers, and for the work on the agenda. */
+/**
+ * A buyer can demand a zero-knowledge proof of every reading, which takes long, but is needed only once for each column. This file
+ * estimates that time for an offer that the owner considers. It also lists the datasets whose readings the background jobs are proving.
+ */
 
 import { availableParallelism } from 'node:os';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -22,7 +25,10 @@ interface Offered {
   readonly positions: readonly number[];
 }
 
-/** Estimates how long this computer proves readings for an offer. While the chain is unreachable, no column counts as proved. */
+/**
+ * Estimates how many seconds this computer needs to prove an offer's readings.
+ * While the chain is unreachable, no column counts as already proved.
+ */
 export async function provingSecondsFor(participant: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
   if (!request.everyReading) return 0;
   const { datasetId, rows, columns, positions } = offered;
@@ -38,7 +44,7 @@ export async function provingSecondsFor(participant: TradingHome, request: Trade
   return provingSeconds(rows, unproved, availableParallelism());
 }
 
-/** Lists the datasets whose readings a job is proving or will prove. Without `positions`, that holds for all columns. */
+/** Lists the datasets whose readings a job is proving or will prove. An entry without `positions` covers all columns. */
 export async function readingsBeingProved(
   participant: ReadingHome,
   agenda: Agenda,
@@ -55,7 +61,8 @@ export async function readingsBeingProved(
   const all = await datasets(participant);
   return wanted.flatMap(({ datasetId, ...columns }) => {
     const dataset = all.find((work) => work.datasetId === datasetId);
-    // Only an offer's job proves a sealed dataset, because it checks the request against the listing.
+    // Omit sealed (end-to-end encrypted) datasets.
+    // Only the offer's own job may prove them, because it first checks the request against the listing.
     return dataset?.state === 'ready' && dataset.version === 2 && !dataset.sealed ? { dataset, ...columns } : [];
   });
 }

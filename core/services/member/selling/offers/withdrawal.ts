@@ -1,4 +1,7 @@
-/** Withdraws an owner's offers and drafts. A sold offer runs to its end, because the storage nodes deliver it without the owner. */
+/**
+ * Withdraws an owner's open offers and discards its drafts, for example when a dataset is deleted or a listing ends.
+ * An offer that is already sold cannot be withdrawn. It runs to its end, because the storage nodes deliver it without the owner.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
@@ -15,7 +18,10 @@ export async function unendedSales(participant: LocalHome, datasetId: Hex): Prom
   return (await sales(participant)).filter((sale) => sale.datasetId === datasetId && sale.state !== 'ended');
 }
 
-/** Discards the drafts and takes the open offers back. When it returns, no offer can open any more. @throws AppError `CHAIN_*` */
+/**
+ * Discards a dataset's drafts and withdraws its open offers. When it returns, no further offer of that dataset can reach the chain.
+ * @throws AppError `CHAIN_*`
+ */
 export async function withdrawOffers(participant: TradingHome, datasetId: Hex, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
   for (const sale of await unendedSales(participant, datasetId)) await withdrawSale(participant, sale, signal);
   // Another computer with the same recovery phrase may have made offers too.
@@ -40,12 +46,15 @@ export async function withdrawSale(participant: TradingHome, sale: SaleWork, sig
   return outcome !== undefined;
 }
 
-/** Waits for a pending step of the outbox. A signed transaction cannot be recalled, and could otherwise take effect after a deletion. */
+/**
+ * Waits until the transaction named `step` has finished, if it is pending.
+ * A signed transaction cannot be recalled, and could otherwise take effect after a deletion.
+ */
 export async function finishSending({ outbox }: TradingHome, step: string, signal: AbortSignal): Promise<void> {
   if ((await outbox.pending()).includes(step)) await outbox.finish(signal);
 }
 
-/** Takes an offer back. Returns undefined if it is sold. */
+/** Withdraws an offer on the chain, and returns how it ended. Returns undefined if it is sold and still running. */
 export async function withdrawOffer(
   participant: TradingHome,
   { offerId, market }: TradeOffer,

@@ -1,4 +1,7 @@
-/** Pure rules that keep a queued share or listing within what its owner has agreed to (docs/spec/queue.md). */
+/**
+ * While the network is down, an owner can queue the decision to share or list data, and it is sent later (docs/spec/queue.md). Things can
+ * change in between. These pure checks run before sending, and refuse a queued entry that would now do more than the owner agreed to.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -14,7 +17,10 @@ export function outdatedError(what: Sentence): AppError {
   });
 }
 
-/** Compares a share's current plan with the one that the owner saw. @throws AppError `QUEUE_OUTDATED` */
+/**
+ * Refuses a queued share if its current preview (plan) has other terms, or reveals more, than the one that the owner saw.
+ * @throws AppError `QUEUE_OUTDATED`
+ */
 export function requireAgreedPlan(agreed: SharePlanView, current: SharePlanView): void {
   const isSame = (field: keyof SharePlanView) => isDeepStrictEqual(agreed[field], current[field]);
   const hasSameTerms = isSame('sealed') && isSame('price') && isSame('periodSeconds') && agreed.readers.level === current.readers.level;
@@ -31,13 +37,17 @@ export function requireAgreedPlan(agreed: SharePlanView, current: SharePlanView)
 
 type Running = Pick<PricedView, 'listingId' | 'version' | 'price'> | undefined;
 
-/** A queued change must neither undo a later one, nor bring back a sale that has ended. @throws AppError `QUEUE_OUTDATED` */
+/**
+ * Checks that the listing that a queued entry replaces is still the current one.
+ * A queued change must neither undo a later change, nor bring back a sale that has ended.
+ * @throws AppError `QUEUE_OUTDATED`
+ */
 export function requireSameListing(replaces: QueuedListing['replaces'], running: Running): void {
   if (running?.listingId !== replaces?.listingId || running?.version !== replaces?.version)
     throw outdatedError(say`The sale of this dataset has changed or ended since you queued this listing.`);
 }
 
-/** Whether an interrupted attempt has made the running listing. */
+/** Whether the queued listing is already published, by an earlier attempt that was interrupted. */
 export function isListed({ replaces, price }: Pick<QueuedListing, 'replaces' | 'price'>, running: Running): boolean {
   return running?.version === (replaces?.version ?? 0) + 1 && running.price === price;
 }

@@ -1,7 +1,8 @@
 /**
- * Keeps the shares and listings that wait for the network, and tells the host when they can be sent (docs/spec/queue.md).
- * The host sends them, because in the app that takes both homes of a profile.
- * Invariant: an entry is `sending` on the disk before anything of it is signed, and such an entry is neither cancelled nor replaced.
+ * Queues an owner's decisions to share or list data while the network is down (docs/spec/queue.md). Once the network answers, this class
+ * notifies its host, the app, which calls `take`, sends the entry, and reports the result with `settle`. The host does the sending, because
+ * that involves both the profile's own home and the second home that sells while the app is locked.
+ * Invariant: an entry is saved as `sending` before anything is signed for it, and such an entry is neither cancelled nor replaced.
  */
 import { hash } from 'node:crypto';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -61,7 +62,10 @@ export class QueuedSales {
     return this.#add(choice, { decision: { kind: 'share', request }, title: plan.title, exposure: null, sealed });
   }
 
-  /** Makes the checks that work offline, so the owner can correct the form. @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED` */
+  /**
+   * Queues a listing. It first runs the checks that work offline, so the owner can still correct the form.
+   * @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED`
+   */
   async addListing(request: QueuedListing): Promise<{ id: string }> {
     const { participant } = this.#member;
     const datasetId = request.datasetId as Hex;
@@ -74,7 +78,7 @@ export class QueuedSales {
     return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name, exposure, sealed: null });
   }
 
-  /** Returns false if it is too late. */
+  /** Removes an entry from the queue. Returns false if it is gone, or if its sending has begun. */
   cancel(id: string): Promise<boolean> {
     return this.#mutex(async () => {
       const sale = await this.#load(id);
@@ -84,6 +88,10 @@ export class QueuedSales {
     });
   }
 
+  /**
+   * Marks an entry as `sending`, and returns it for the host to send. Returns null if there is nothing to send.
+   * An outdated entry is marked as failed instead.
+   */
   take(id: string): Promise<ResponseOf<'queue.take'>> {
     return this.#mutex(async () => {
       const sale = await this.#load(id);
@@ -108,7 +116,7 @@ export class QueuedSales {
     });
   }
 
-  /** An entry with the same `key` is replaced. @throws AppError `QUEUE_SENDING` */
+  /** Stores an entry, replacing an earlier one with the same `key`. @throws AppError `QUEUE_SENDING` */
   #add(key: unknown, sale: Pick<QueuedSale, 'decision' | 'title' | 'exposure' | 'sealed'>): Promise<{ id: string }> {
     const { participant } = this.#member;
     requireUpgraded(participant);
@@ -124,7 +132,11 @@ export class QueuedSales {
     });
   }
 
-  /** Returns the decision without a consent that is out of date. @throws AppError `QUEUE_OUTDATED`, `DATASET_*` */
+  /**
+   * Checks that a queued decision still applies, and returns it.
+   * The owner's consent to an upload without end-to-end encryption is dropped if the warning about it has changed since.
+   * @throws AppError `QUEUE_OUTDATED`, `DATASET_*`
+   */
   async #agreedDecision({ decision, epoch, terms, exposure }: QueuedSale): Promise<SaleDecision> {
     if (epoch !== (await loadEpoch(this.#member.participant))) throw outdatedError(say`This entry of the queue comes from a backup.`);
     if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
@@ -160,7 +172,7 @@ export class QueuedSales {
     return this.#member.participant.documents.load(queuedSaleDocument(id));
   }
 
-  /** Notifies the owner of a failure and of a sent share, because both need the owner. */
+  /** Saves an entry. The owner is notified if it has failed, or if a share is ready and its invitation can now be saved. */
   async #save(sale: QueuedSale): Promise<void> {
     const { participant, host, changed } = this.#member;
     const { id, state, title, error, shareId, decision } = sale;

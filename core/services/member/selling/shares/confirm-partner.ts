@@ -1,4 +1,8 @@
-/** Finds the claimant whom the owner confirms as the partner of a share, by its code or its confirmed name (rule S2). */
+/**
+ * Identifies the member whom an owner wants to confirm as the partner of a share (rule S2). Anybody who gets hold of the share's invitation
+ * can accept it, but only the confirmed partner receives data. The owner names that partner either by a code that the partner reads out on
+ * the phone, or by a company name that the network's authorities have confirmed.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -14,7 +18,10 @@ import { keyOfShare } from '../listings/partners.ts';
 import type { OwnShare } from './own-share.ts';
 import { listAskers } from './views.ts';
 
-/** @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN` */
+/**
+ * Returns the partner's address. With `again`, that is the partner who was confirmed before.
+ * @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN`
+ */
 export async function identifyPartner(
   participant: TradingHome,
   own: OwnShare,

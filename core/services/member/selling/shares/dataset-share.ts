@@ -1,4 +1,8 @@
-/** Plans and makes the share of a dataset, which has a listing of its own. */
+/**
+ * Shares a dataset, or chosen columns and times of it, with one partner. The result is a plan: its `view` shows the owner what would be
+ * shared and what becomes public, and its `add` creates the share. Each share of a dataset gets a hidden listing of its own. A free share
+ * is sealed by default, so only the owner and the partner can read it.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -105,7 +109,10 @@ async function unsealedDraft(
   return (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner)) ?? draft;
 }
 
-/** Like {@link unsealedDraft}. Each sealed share has a part of its own, and one without a listing is left from an interrupted attempt. */
+/**
+ * Like {@link unsealedDraft}, for a sealed share, which always gets its own copy of the data (a part).
+ * A sealed part without a listing is left over from an interrupted attempt, and is reused.
+ */
 async function sealedDraft(
   participant: Participant,
   { planned, partner, draftOf, watch }: Drafting,
@@ -128,7 +135,10 @@ function isSameShare(stored: StoredListing, draft: ListingDraft, partner: string
   return isSame && isRunningWith(stored, partner);
 }
 
-/** `onlyColumn` is the one column that the conditions name, unless they promise ranges. */
+/**
+ * Lists what other members will be able to see. `onlyColumn` is the single column that the conditions name.
+ * It is undefined if they promise value ranges.
+ */
 function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | undefined, isSealed: boolean): Sentence[] {
   const proved =
     onlyColumn === undefined

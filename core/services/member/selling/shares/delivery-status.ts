@@ -1,4 +1,8 @@
-/** Gathers what the chain says about the delivery of a confirmed share. */
+/**
+ * Works out, for an owner, whether shared data is reaching the confirmed partner. A share is delivered like a sale: the partner orders the
+ * data, and the owner's program makes offers. This file gathers the facts about those orders and offers from the chain, and `ownerDelivery`
+ * turns them into a status. A feed is delivered in periods, such as hours, and can become overdue.
+ */
 import type { ShareView } from '../../../../operations/shares.ts';
 import { calendarOf } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
@@ -16,7 +20,7 @@ import { recordedDeliveries } from '../listings/delivered.ts';
 import { knownListing } from '../listings/own-listings.ts';
 import type { OwnShare } from './own-share.ts';
 
-/** A delivery is overdue after this many periods, as it is for the subscriber. */
+/** A feed's delivery is overdue after this many expected periods without progress. The partner's side uses the same limit. */
 const OVERDUE_PERIODS = 2;
 
 export function deliveryOf(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
@@ -29,7 +33,7 @@ async function readDelivery(participant: Participant, own: OwnShare, book: BookS
   const { chain } = participant;
   const { listing, owner } = knownListing(participant, stored);
   const now = latestSeconds(participant);
-  // The partner can order with its own pseudonym, or through its delegates.
+  // The partner can order with its own pseudonym, or through its delegates, the homes that act for it on unattended computers.
   const buyers = (await listBuyers(participant, stored, book, now)).filter(
     ({ claimed }) => claimed?.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner,
   );
@@ -59,7 +63,8 @@ async function progressOf(participant: Participant, { stored, share }: OwnShare,
   const listing = newestListing(stored);
   const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
   const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
-  // A restored network can lose a sale. If the partner does not ask for it again, what has left counts.
+  // A network that was restored from a backup may have lost a sale.
+  // Unless the partner asks for the data again, we trust the home's own record of deliveries.
   const isAsking = buyers.some(({ asks }) => asks !== undefined);
   const recorded = isAsking ? undefined : await recordedDeliveries(participant, listing.listingId, share.shareId);
   if (listing.feed === null) {

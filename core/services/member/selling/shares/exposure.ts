@@ -1,4 +1,8 @@
-/** Warns the owner if the same readings are both sealed and unsealed (docs/spec/sealed-shares.md, "The same readings, unsealed"). */
+/**
+ * Warns an owner who would weaken a sealed share by also uploading the same readings without a seal.
+ * Only the owner and its partner can read sealed data, but the network's operator can read all other uploads (docs/spec/sealed-shares.md,
+ * "The same readings, unsealed"). The checks compare footprints, which describe the columns and times that some data covers.
+ */
 import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { ShareView } from '../../../../operations/shares.ts';
@@ -16,12 +20,15 @@ function listOf(names: readonly string[]): string {
   return [...names.slice(0, NAMES_SHOWN).map((name) => `"${name}"`), ...(names.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
 }
 
-/** Returns the warning for readings that are about to leave, or null. It names the outlets that treat them the other way. */
+/**
+ * Returns the warning for readings that are about to be sent, or null.
+ * For sealed readings, it names the unsealed uploads that also hold them. For unsealed readings, it names the sealed shares.
+ */
 export async function exposureWarning(member: Member, isSealed: boolean, footprints: readonly Footprint[]): Promise<Sentence | null> {
   if (footprints.length === 0 || (!isSealed && !hasSeals(member.participant))) return null;
   const { sealed, unsealed } = await profileOutlets(member);
   const others = isSealed ? unsealed : [...sealed, ...(await queuedSeals(member.participant))];
-  // The names are sorted, because a queued consent holds only for the same warning.
+  // The names are sorted to keep the text stable, because the consent in a queued decision is valid only for the same warning.
   const names = namesWithReadings(others, footprints.map(await footprintComparer(member.participant))).sort();
   if (names.length === 0) return null;
   if (isSealed)
@@ -29,7 +36,11 @@ export async function exposureWarning(member: Member, isSealed: boolean, footpri
   return say`Some of these readings are in a sealed share: ${listOf(names)}. If they also leave without a seal, the operator of the network can read them. That cannot be undone.`;
 }
 
-/** Call this before readings leave without a seal. @throws AppError `READINGS_SEALED` */
+/**
+ * Refuses to send readings without a seal if they are also in a sealed share, unless the owner has agreed.
+ * Call it before every such upload.
+ * @throws AppError `READINGS_SEALED`
+ */
 export async function requireAgreement(member: Member, hasAgreed: boolean | undefined, footprints: readonly Footprint[]): Promise<void> {
   const what = hasAgreed ? null : await exposureWarning(member, false, footprints);
   if (what === null) return;
@@ -41,8 +52,9 @@ export async function requireAgreement(member: Member, hasAgreed: boolean | unde
 }
 
 /**
- * Like {@link requireAgreement}, before the upload of a dataset or a new preview of it. A feed asks when it is added or changed.
- * The dataset's job calls this. An operation calls it first, so that a refusal leaves no failed job.
+ * Like {@link requireAgreement}, before a dataset or a new preview of it is uploaded.
+ * A feed's datasets are skipped, because the owner is asked when the feed is added or changed. The upload job calls this.
+ * Operations also call it before they start that job, so a refusal leaves no failed job behind.
  */
 export async function requireAgreementFor(member: Member, hasAgreed: boolean | undefined, work: DatasetWork, hasNewPreview = false) {
   const { participant } = member;
@@ -50,7 +62,7 @@ export async function requireAgreementFor(member: Member, hasAgreed: boolean | u
   await requireAgreement(member, hasAgreed, [await lineageOf(participant, work.datasetId)]);
 }
 
-/** Tells the owner of each sealed share, next to who can read it, if its readings are unsealed elsewhere. */
+/** Extends the text on who can read each sealed share with a warning, if its readings are also uploaded without a seal. */
 export async function withExposure(member: Member, views: ShareView[]): Promise<ShareView[]> {
   if (!views.some((view) => view.sealed)) return views;
   const { sealed, unsealed } = await profileOutlets(member);

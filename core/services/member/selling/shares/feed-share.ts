@@ -1,4 +1,8 @@
-/** Plans and makes the share of a feed or a source. All its partners subscribe to one feed that nobody else can buy. */
+/**
+ * Shares a running machine's readings with one partner. The owner picks either a source (the connection to the machine) or an existing
+ * feed, which delivers readings period by period. The partner subscribes to a feed that only partners can receive. A matching feed is
+ * reused, and otherwise a new one is created. The result is a plan, whose `view` previews the share and whose `add` creates it.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
@@ -33,7 +37,10 @@ interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDeliv
   readonly fromMs: number;
 }
 
-/** No operation has `skipped`. A new feed takes it over from the feed that it continues. */
+/**
+ * The owner's choice, plus the paused periods that must never be sent.
+ * Only internal callers set `skipped`, when a new feed continues an earlier one.
+ */
 export type FeedShareChoice = ShareChoice & Pick<Listing, 'skipped'>;
 
 export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: FeedShareChoice): Promise<SharePlan> {
@@ -54,7 +61,7 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   const { template, unpromised } = wanted;
   const joined = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
   const hasDeadline = Boolean(template?.recordWithinSeconds) && !(joined ?? wanted).unpromised;
-  // A new feed cannot record past periods in time.
+  // A new feed with a deadline starts now at the earliest, because it cannot record past periods in time.
   const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, participant.clock.nowMs()) : wanted.fromMs;
   const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
   const name = existing?.title ?? choice.feedName ?? freeName(feeds, wanted.name);
@@ -79,7 +86,7 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
     );
   if (joined?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
-  // A new feed with a deadline uploads every period, also outside the share.
+  // A new feed with a deadline uploads every period, even those outside the share's time range.
   const uploadsAll = hasDeadline && existing === undefined && !sealed;
   const span = uploadsAll ? { fromMs, untilMs: null } : { ...bounds, fromMs: bounds.fromMs ?? fromMs };
   const footprint = footprintOfSeries(wanted.source, seriesOf(wanted.columns), span);
@@ -168,7 +175,7 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
   const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
   const { feedName, template, hours, gapWaitSeconds = gapWaitSetting.default } = choice;
-  // Other shares do not join a feed with a name of its own, so it needs no periods before this share.
+  // If the owner names the feed, other shares will not reuse it, so it needs no periods from before this share.
   const fromMs = Math.max(0, firstMs, feedName === undefined ? 0 : (choice.fromMs ?? 0));
   const wanted = { name: feedName ?? source, source, columns, periodSeconds, every, hours, fromMs, pseudonymIndex: 0 };
   if (template === undefined) return wanted;
@@ -184,7 +191,10 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   };
 }
 
-/** Chooses the feed that a share joins. Without a choice of price or seal, a feed's price applies to further partners too. */
+/**
+ * Chooses the existing feed that a share reuses, if any. If the owner has chosen neither a price nor to go without a seal (end-to-end
+ * encryption), a feed with a price also qualifies, and the new partner pays that price.
+ */
 function joinedFeed(candidates: readonly Listing[], choice: ShareChoice): Listing | undefined {
   if (!wantsSeal(choice)) return candidates.find(({ sealedData }) => !sealedData);
   return candidates.find(({ sealedData, price }) => sealedData || (choice.price === undefined && price !== '0'));
@@ -210,7 +220,10 @@ async function partnerFeeds(participant: LocalHome, feeds: OpenFeeds, wanted: Wa
   return found;
 }
 
-/** Without a chosen rule, only the default fits: that of the rows, or the last value of a named counter, code or state. */
+/**
+ * Whether a column combines each interval's readings by the chosen rule, such as `mean`.
+ * If none was chosen, it must use the default: the feed's rule, or `last` for a column whose name shows a counter, code or state.
+ */
 function hasTake(column: FeedColumn, chosen: FeedColumn['take'], { every }: Cadence): boolean {
   if (every === null || column.kind === 'text') return true;
   const { take = every.take } = column;

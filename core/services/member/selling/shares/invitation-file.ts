@@ -1,4 +1,7 @@
-/** Writes the invitation to a share, and words the mail that goes with it. */
+/**
+ * Writes the invitation file that an owner sends to the partner with whom it shares data. The file holds the share's key and the network
+ * file, so even a newcomer can join and accept it. The function also returns the text of an email to send with the file.
+ */
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
@@ -13,7 +16,7 @@ import { knownListing } from '../listings/own-listings.ts';
 import { keyOfShare } from '../listings/partners.ts';
 import type { OwnShare } from './own-share.ts';
 
-/** The file to write, and what it carries beside the share. */
+/** The path of the file to write, and what the invitation carries in addition to the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };
 
 export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {

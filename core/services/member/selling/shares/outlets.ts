@@ -1,4 +1,9 @@
-/** Lists the shares, feeds and datasets with which readings leave a home. In the app, each home also knows those of the other. */
+/**
+ * Lists a home's outlets, which are all the ways in which its readings are sent out: shares, feeds and uploaded datasets.
+ * Each outlet has a footprint, which describes its columns and times, and may be sealed (end-to-end encrypted). exposure.ts uses the list
+ * to warn if sealed readings are also uploaded without a seal.
+ * In the app, a profile has a second home, the delegate, which keeps selling while the app is locked. The two homes exchange their outlets.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -32,12 +37,15 @@ import { sharesOf } from '../listings/partners.ts';
 
 export const outletList = z.array(outletSchema);
 const otherHomeDocument = singleDocument('other-home-outlets', z.strictObject({ version: z.literal(1), outlets: outletList }));
-/** A profile without sealed shares stores no such document, so 0.3.0 can still open it. */
+/**
+ * Holds the other home's outlets in memory while the profile has no sealed shares.
+ * Without the document, version 0.3.0 can still open the profile.
+ */
 const unstored = new WeakMap<LocalHome, Outlet[]>();
 
 export const hasSeals = ({ membership }: Participant): boolean => membership.identity.hasSeals === true;
 
-/** An encrypted dataset may be on its way to the storage nodes. */
+/** Whether a dataset has certainly not been uploaded. Once it is encrypted, it may already be on its way to the storage nodes. */
 export const isStillAtHome = ({ state }: DatasetWork): boolean => state === 'imported' || state === 'committed';
 
 export async function footprintComparer(participant: LocalHome): Promise<(footprint: Footprint) => Footprint> {
@@ -51,7 +59,7 @@ export async function profileOutlets(member: Member): Promise<{ readonly sealed:
   return { sealed: all.filter(({ isSealed }) => isSealed), unsealed: all.filter(({ isSealed }) => !isSealed) };
 }
 
-/** The other home may report this home's own outlets back. */
+/** Returns the outlets of both homes. This home's own entries take precedence, because the other home may report them back. */
 async function knownOutlets(member: Member): Promise<Outlet[]> {
   return newestOf(await otherHomeOutlets(member.participant), await ownOutlets(member));
 }
@@ -69,7 +77,8 @@ async function datasetOutlets({ participant, agenda }: Member): Promise<Outlet[]
   const comparable = await footprintComparer(participant);
   const outlets: Outlet[] = [];
   const add = async (datasetId: Hex, outlet: Omit<Outlet, 'footprint'>) => {
-    // A dataset of version 1 has no lineage, but its version 2 copy has.
+    // The footprint comes from the lineage, the record of a dataset's origin.
+    // A version 1 dataset has none, so we use that of its version 2 copy.
     const lineage = known.get(datasetId) ?? known.get((await participant.documents.load(renewedDocument(datasetId)))?.datasetId ?? '0x');
     if (lineage !== undefined) outlets.push({ ...outlet, footprint: comparable(lineage) });
   };
@@ -126,7 +135,10 @@ async function otherHomeOutlets(participant: LocalHome): Promise<Outlet[]> {
   return unstored.get(participant) ?? (await participant.documents.load(otherHomeDocument))?.outlets ?? [];
 }
 
-/** Returns the outlets that the profile's other home must know. A delegate learns only of its sources, and of what it has copied. */
+/**
+ * Returns the outlets that the profile's other home must know.
+ * A delegate is told only about readings from sources, and from the datasets that it has copied.
+ */
 export async function reportOutlets(member: Member): Promise<Outlet[]> {
   const { participant } = member;
   if (participant.delegate !== undefined) return ownOutlets(member);
@@ -135,11 +147,14 @@ export async function reportOutlets(member: Member): Promise<Outlet[]> {
   const copied = (await copiedDatasets(participant)).flatMap(({ datasetId }) => known.get(datasetId) ?? []).map(comparable);
   const isRelevant = ({ footprint }: Outlet) =>
     footprint.reading === SERIES_READING || copied.some((copy) => haveSameReadings(copy, footprint));
-  // A new delegate thus learns of its predecessor's outlets.
+  // This includes outlets that an earlier delegate has reported, so a new delegate learns of them.
   return (await knownOutlets(member)).filter(isRelevant);
 }
 
-/** Stores what the profile's other home has reported. Earlier outlets stay, because a new delegate lacks those of the last one. */
+/**
+ * Stores the outlets that the profile's other home has reported.
+ * Earlier ones are kept, because a new delegate does not have those of its predecessor.
+ */
 export async function noteOutlets(member: Member, reported: readonly Outlet[]): Promise<void> {
   const { participant } = member;
   const before = await otherHomeOutlets(participant);

@@ -1,4 +1,8 @@
-/** The types and texts that the shares of datasets and of feeds have in common. */
+/**
+ * The types, texts and checks that dataset-share.ts and feed-share.ts have in common.
+ * A share gives data to one partner, whom the owner invites and confirms. It is first planned, so the owner can review it, and then added.
+ * If a share is sealed, the network's operator cannot read it.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ShareChoice, SharePlanView } from '../../../../operations/shares.ts';
@@ -10,6 +14,7 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import type { Caller } from '../../work/progress.ts';
 
+/** One of the owner's shares, with the listing through which it is delivered. */
 export interface OwnShare {
   readonly stored: StoredListing;
   readonly share: Share;
@@ -17,7 +22,7 @@ export interface OwnShare {
 
 export interface SharePlan {
   readonly view: SharePlanView;
-  /** Makes the share, or finds the same one. Returns its id. */
+  /** Creates the share, unless an identical one exists, and returns its id. */
   add(partner: string, caller: Caller): Promise<Hex>;
 }
 
@@ -27,13 +32,13 @@ export const seenWithInvitation = say`Anybody with the invitation also sees the 
 /** A new share is sealed if it is free, unless the owner has chosen otherwise. */
 export const wantsSeal = ({ price = '0', unsealed }: ShareChoice): boolean => price === '0' && unsealed !== true;
 
-/** Who can read a share that has no partner yet. `listing` is the feed that it joins, if that exists. */
+/** Describes who will be able to read a planned share. If the share reuses an existing feed, `listing` is that feed's listing. */
 export function plannedReaders(sealed: boolean, price: string, listing?: Listing): Pick<SharePlanView, 'sealed' | 'readers'> {
   if (!sealed) return { sealed, readers: unsealedReaders(price) };
   return { sealed, readers: sealedReaders(audienceOf(listing ?? {}, null), 'owner', say`your partner`) };
 }
 
-/** Refuses the options of a source's share on any other. An ignored option could share more than the owner means. */
+/** Refuses the options that apply only when a source is shared. Silently ignoring them could share more than the owner intends. */
 export function requireNoSourceOptions({ template, unpromised, gapWaitSeconds, feedName, hours, terms }: ShareChoice): void {
   if ([template, unpromised, gapWaitSeconds, feedName, hours, terms].some((value) => value !== undefined))
     throw shareError('SHARE_INVALID', say`You can choose a template, a name, working hours and terms of use only when you share a source.`);

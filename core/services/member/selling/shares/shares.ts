@@ -1,4 +1,8 @@
-/** Handles the owner's operations on shares (docs/spec/shares.md). The listings' background work delivers them. */
+/**
+ * Handles the operations with which an owner shares data with one partner (docs/spec/shares.md).
+ * The owner adds a share, sends its invitation file, and confirms the partner who has accepted it.
+ * Every share belongs to a hidden listing, so the background work in ../listings delivers the data like a sale.
+ */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -38,13 +42,17 @@ interface LazyFeatures {
 }
 
 export interface Shares extends Feature<'share.'> {
-  /** Makes a share for a partner whose code the user has compared already. It writes no invitation. */
+  /**
+   * Creates a share whose partner is confirmed from the start, because the user has already checked the partner's code.
+   * It writes no invitation.
+   */
   addConfirmed(choice: FeedShareChoice, name: string, partner: Hex, caller: Caller): Promise<{ listingId: Hex; shareId: Hex }>;
 }
 
 export function openShares(member: Member, selling: Selling, features: LazyFeatures): Shares {
   const { participant } = member;
-  // Recording a large dataset must not hold up a confirmation or an end.
+  // Adding and confirming have separate queues, because recording a large dataset must not delay the confirmation or the end of another
+  // share.
   const adding = createQueue();
   const confirming = createQueue();
 
@@ -57,7 +65,8 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     const planned = await (choice.datasetId === undefined
       ? planFeedShare(member, await features.feeds(), await features.sources(), choice)
       : planDatasetShare(member, selling, choice));
-    // Each offer asks the judges again, so a share can be made while the network is away.
+    // A sealed (end-to-end encrypted) share needs judges that support it.
+    // The check is skipped while offline, because each offer repeats it.
     const market = tradeTools(participant).place.market.address;
     if (planned.view.sealed) await whileOnline(() => requireSealingJudges(participant, market, 'eventually'), undefined);
     return planned;
@@ -93,12 +102,13 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   };
 
   const confirm = async (request: RequestOf<'share.confirm'>) => {
-    // A home from a backup learns here that the share has ended since.
+    // Fetch the newest listing first, so a home from a backup learns if the share has ended since.
     await currentListing(participant, newestListing((await requireShare(participant, request.shareId)).stored).listingId);
     const own = await requireActiveShare(participant, request.shareId);
     const { shareId, confirmed } = own.share;
     const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
-    // A code settles who the partner is. A name only does if the authorities are honest.
+    // A code proves who the partner is.
+    // A confirmed name proves that only if the authorities are honest, so such a partner is marked as vouched for.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
     await storePartner(own, partner, newestListing(own.stored).sealedData && !hasCode);
     return currentView(shareId);
@@ -133,7 +143,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   };
 }
 
-/** Refuses options that do not fit the kind of share. An ignored option could share more than the owner means. */
+/** Refuses options that do not fit the kind of share. Silently ignoring an option could share more than the owner intends. */
 function requireConsistent(choice: ShareChoice): void {
   const count = (...values: unknown[]) => values.filter((value) => value !== undefined && value !== false).length;
   if (count(choice.datasetId, choice.feed, choice.source) !== 1)

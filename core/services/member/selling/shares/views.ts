@@ -1,4 +1,8 @@
-/** Describes an owner's shares: who has asked, what is on offer, and what was delivered. */
+/**
+ * Builds the view of an owner's share for the app and the command line. A share gives data to one partner, who accepts an invitation and is
+ * then confirmed by the owner. The view shows the share's state, who has asked for the data, how many offers are open, and what was
+ * delivered. Most of these facts come from the book, the owner's summary of the requests and offers on the chain.
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ShareReadersView, ShareView } from '../../../../operations/shares.ts';
@@ -25,7 +29,10 @@ interface Asker {
   readonly canBeConfirmed: boolean;
 }
 
-/** Returns the claimants of a share, and those who have asked for its listing without a valid claim. Newest first. */
+/**
+ * Lists the members who have asked for a share's data, newest first.
+ * Only those whose request proves that they hold the invitation can be confirmed.
+ */
 export function listAskers(participant: LocalHome, { stored, share }: OwnShare, book: BookState | undefined): Asker[] {
   const askers = new Map<Hex, Asker>();
   for (const { requests } of book?.listings.get(newestListing(stored).listingId)?.accounts.values() ?? [])
@@ -106,7 +113,7 @@ function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined,
   return (stored.versions.findLast(({ listing }) => versions.includes(listing.version))?.listing ?? newest).price;
 }
 
-/** Includes the offers that are being made, or that the index has not seen yet. */
+/** Counts a share's open offers, including drafts and offers that the local index of the chain has not seen yet. */
 async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
   const { stored, share } = own;
   const { listingId } = newestListing(stored);
@@ -120,6 +127,7 @@ async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: Bo
   return count;
 }
 
+/** Joins a feed's delivered periods into continuous time ranges. */
 function stretchesOf(cadence: Cadence, delivered: ReadonlySet<number | Hex>): ShareView['stretches'] {
   const stretches: ShareView['stretches'] = [];
   for (const period of [...delivered].filter((each) => typeof each === 'number').sort((left, right) => left - right)) {

@@ -1,4 +1,9 @@
-/** Plans and adds a customer's machine, and its later columns. Each machine is one sealed feed without conditions, with one share. */
+/**
+ * Connects a customer's machine to its maker's fleet, the table in which the maker collects readings from many machines.
+ * The customer chooses a sensor series for each column of the maker's template, including columns that the maker adds later.
+ * Each machine becomes one feed that promises no conditions, and is shared with the maker with end-to-end encryption.
+ * A `Supply` is the customer's accepted invitation to the fleet.
+ */
 import { type Sentence, say, verbatim } from '../../../../base/sentence.ts';
 import type { MachineChoice, MatchedColumn } from '../../../../operations/invited-fleets.ts';
 import type { ShareChoice, SharePlanView } from '../../../../operations/shares.ts';
@@ -39,13 +44,16 @@ export async function planMachine(
   caller: CallContext,
 ): Promise<SharePlanView> {
   const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
-  // This share's own invitation never becomes a file.
+  // Drop the note on what the share's invitation reveals, because no invitation file is written for this share.
   const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);
   const warnings = [...plan.warnings, ...(await pauseWarnings(context, request))];
   return { ...plan, becomesPublic, warnings, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }
 
-/** The machine is stored last. Until then, the maker lacks the share's secrets, so nothing leaves. */
+/**
+ * Creates a machine's feed and share, unless the machine is already supplied. The machine is stored last.
+ * Until then, the maker does not get the share's secrets, so no readings are sent.
+ */
 export async function addMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<void> {
   const choice = await shareChoiceOf(context, supply, request);
   const known = findMachine(supply, request.machine);
@@ -64,7 +72,10 @@ async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source 
   return named.map(({ listingId }) => feeds.find(listingId)[1].stored).filter((feed) => feed.source === source);
 }
 
-/** The machine's past hours must not include the pauses that its earlier feeds have skipped. */
+/**
+ * Returns the pauses that the machine's earlier feeds have skipped, as ranges of the new feed's periods.
+ * They must stay private even if the customer now sends past readings.
+ */
 async function earlierPauses(context: SupplyContext, { template }: Supply, request: MachineChoice): Promise<[number, number][]> {
   const pauses: [number, number][] = [];
   for (const { listingId, cadence } of await earlierFeeds(context, request)) {
@@ -78,7 +89,10 @@ async function earlierPauses(context: SupplyContext, { template }: Supply, reque
   return pauses;
 }
 
-/** Only resuming decides about the hours of a pause. A withdrawal or an end can come first. */
+/**
+ * Warns if past readings are to be sent, and an earlier feed of this machine ended while paused.
+ * A pause is marked as skipped only on resuming, so the readings of that pause would now be sent.
+ */
 async function pauseWarnings(context: SupplyContext, request: MachineChoice): Promise<Sentence[]> {
   if (request.fromMs === undefined) return [];
   return (await earlierFeeds(context, request)).flatMap(({ state, pausedAtMs }) =>
@@ -125,7 +139,10 @@ function requireSameMatching(present: MatchedMachine, source: string, chosen: re
   );
 }
 
-/** The maker decides. This only spares the customer a feed that cannot join. */
+/**
+ * Checks the invitation's limit of machines.
+ * The maker enforces the limit, so this only saves the customer from creating a feed that cannot join.
+ */
 async function requireRoom(supply: Supply): Promise<void> {
   const { machines, letter } = supply.record;
   const states = await Promise.all(machines.map((machine) => supply.stateOfMachine(machine)));
@@ -138,7 +155,10 @@ async function requireRoom(supply: Supply): Promise<void> {
     throw invalid(say`The invitation's limit of machines is ${letter.machinesMax}.`, say`Ask the maker to raise it.`);
 }
 
-/** The name is the same after a crash, so a repetition finds the feed. It never names the feed of another invitation. */
+/**
+ * Chooses the name of a machine's feed. A retry after a crash gets the same name, and so finds the feed.
+ * The name never matches the feed of another invitation.
+ */
 async function feedNameOf({ member, feeds }: SupplyContext, { template, supplyId }: Supply, machine: string): Promise<string> {
   const name = `${machine} (${template.name.slice(0, 40).toWellFormed().trim()})`;
   const holder = feeds.running().find((feed) => feed.name === name);
@@ -146,7 +166,10 @@ async function feedNameOf({ member, feeds }: SupplyContext, { template, supplyId
   return supplied.some(({ listingId }) => listingId === holder?.listingId) ? `${name} ${supplyId.slice(2, 10)}` : name;
 }
 
-/** The feed learns the template only up to the last answered column, so later columns stay open. Safe to repeat. */
+/**
+ * Applies the customer's choice of series for columns that the maker has added, or that were empty.
+ * The feed stores the template only up to the last answered column, so later columns remain unanswered. Safe to repeat.
+ */
 export async function answerColumns(context: SupplyContext, supply: Supply, request: RequestOf<'supply.answer'>, caller: CallContext) {
   const machine = requireMachine(supply, request.machine);
   const present = matchingOf(context.feeds, machine).columns;

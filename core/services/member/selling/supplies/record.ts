@@ -1,4 +1,8 @@
-/** The document of one invitation to a fleet, in the customer's home (docs/spec/invited-fleets.md). */
+/**
+ * The document that a customer stores for each accepted invitation to a fleet, the table in which a machine maker collects its customers'
+ * readings (docs/spec/invited-fleets.md). It lists the machines that the customer supplies.
+ * It also tracks the letters, the encrypted status messages that maker and customer exchange through a mailbox at the storage nodes.
+ */
 import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
@@ -8,7 +12,10 @@ import { sentSchema } from '../../market/fleet-letters.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import { choiceOfColumn } from '../feeds/template-plan.ts';
 
-/** The machine's feed and share hold all the rest, so `feed pause` and `share end` count too. */
+/**
+ * A machine stores only its name and ids.
+ * Its state comes from its feed and share, so the commands `feed pause` and `share end` also apply to it.
+ */
 const machineSchema = z.strictObject({
   name: z.string(),
   listingId: hexOfLength(32),
@@ -18,27 +25,36 @@ export type SuppliedMachine = z.infer<typeof machineSchema>;
 
 const supplySchema = z.strictObject({
   version: z.literal(1),
-  /** The text of the file, without its admission. The home stores it only after the code or the mandate has been checked. */
+  /**
+   * The text of the invitation file, without the operator's advance approval of membership.
+   * It is stored only after it was verified, by the maker's code or by the member's signature for a delegate.
+   */
   invitation: z.string(),
   acceptedAtMs: z.int(),
-  /** Only the member's delegates supply machines. */
+  /** Whether machines are supplied only by the member's delegates, the homes that act for it on unattended computers. */
   viaDelegate: z.boolean(),
-  /** The member's pseudonym that binds the invitation, once it has signed for a delegate. By default it is the first. */
+  /**
+   * The index of the pseudonym in whose name the invitation is used. It is set once that pseudonym has signed for a delegate.
+   * Null means the first pseudonym.
+   */
   signerIndex: z.int().min(0).nullable(),
-  /** The maker's newest letter. Until the first one, it holds what the file says, and the serial is 0. */
+  /** The maker's newest letter. Until one arrives, this holds the values from the invitation file, and `serial` is 0. */
   letter: makerLetterSchema,
   serial: z.int(),
-  /** With it, the customer can write to nodes that have lost the mailbox. */
+  /** The signature that opened the mailbox. With it, the customer can write even to storage nodes that have lost the mailbox. */
   opening: hexOfLength(65).nullable(),
   sent: sentSchema,
-  /** Oldest first. A name occurs once. */
+  /** Oldest first. The names are unique. */
   machines: z.array(machineSchema),
 });
 export type SupplyRecord = z.infer<typeof supplySchema>;
 
 export const supplyDocument = documentFamily('supply-', supplySchema);
 
-/** Returns the customer's decisions on the template's columns, as far as the machine's feed knows the template. */
+/**
+ * Returns the series that the customer has chosen for each column of the maker's template.
+ * Columns that the customer has not answered yet are omitted.
+ */
 export function matchingOf(feeds: OpenFeeds, { name, listingId }: SuppliedMachine): MatchedMachine {
   const { source, columns, template } = feeds.find(listingId)[1].stored;
   const matches = columns.slice(0, template?.columns.length).map((column) => {

@@ -1,4 +1,9 @@
-/** Handles a customer's operations on the fleets that it supplies (docs/spec/invited-fleets.md). */
+/**
+ * Handles the `supply.*` operations, with which a customer sends its machines' readings to their maker's fleet
+ * (docs/spec/invited-fleets.md). The customer accepts the maker's invitation after checking a code by phone, and then adds, pauses or ends
+ * machines. Each accepted invitation is a `Supply` with its own background task. By signing a mandate, the customer can pass an invitation
+ * on to its delegate, a home on an unattended computer.
+ */
 import { isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -101,7 +106,10 @@ export class Supplies implements Feature<'supply.'> {
     return this.#all.find((each) => each.supplyId === supplyId);
   }
 
-  /** An invitation that goes on comes before those that cannot. */
+  /**
+   * Finds a supply by its fleet's name or the start of its id.
+   * Usable invitations take precedence over those that were withdrawn, or taken by someone else.
+   */
   #require(typed: string): Supply {
     const matching = this.#all.filter(
       ({ supplyId, template }) =>
@@ -120,7 +128,7 @@ export class Supplies implements Feature<'supply.'> {
     return this.#stored(read) ?? read;
   }
 
-  /** Checks a file against this home. `isTrusted` says that it needs no code. */
+  /** Parses an invitation, and checks that it fits this home. If `isTrusted` is true, the user need not enter the maker's code. */
   async #read(text: string): Promise<{ readonly supply: Supply; readonly isTrusted: boolean }> {
     const { participant } = this.#context.member;
     const { template, ...file } = readFleetInvitation(text);
@@ -141,13 +149,17 @@ export class Supplies implements Feature<'supply.'> {
       machines: [],
     });
     if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
-    // Otherwise a known maker could replace another maker's file, take its name, and nobody would ask for the code.
+    // A known maker is trusted only under the name that it used before.
+    // Otherwise it could replace another maker's file and take that name, and nobody would be asked for the code.
     const shownName = (each: Supply) => each.file.from ?? each.template.name;
     const isKnown = this.#all.some((known) => known.file.fleet.maker === maker && shownName(known) === shownName(supply));
     return { supply, isTrusted: file.mandate !== undefined || isKnown };
   }
 
-  /** The mandate stands in for the code, so only one from the pseudonym that funds this delegate counts. */
+  /**
+   * Checks that an invitation's mandate is for this delegate.
+   * The mandate replaces the maker's code, so it must be signed by the pseudonym that funds the delegate.
+   */
   async #requireOwnMandate({ customer }: Supply, delegate: Hex): Promise<void> {
     const { participant } = this.#context.member;
     if (participant.delegate === undefined || delegate !== participant.keysOf(FLEET_PSEUDONYM).account.address)
@@ -173,7 +185,8 @@ export class Supplies implements Feature<'supply.'> {
     if (known !== undefined) {
       await taskOf(known).mutex(async () => {
         if (!viaDelegate) await known.save({ viaDelegate });
-        // A gateway that has used the file without a mandate is a second use until it gets one.
+        // A delegate that accepted the file without a mandate is refused as a second user of the invitation.
+        // Storing the file with the mandate corrects that.
         if (supply.file.mandate !== undefined && isShutOut(known.record.letter, known.customer))
           await known.save({ invitation: supply.record.invitation });
       });
@@ -187,7 +200,10 @@ export class Supplies implements Feature<'supply.'> {
     return supply;
   }
 
-  /** The pseudonym that funds the delegate signs, because the delegate knows no other. */
+  /**
+   * Returns the invitation with a mandate for one of the member's delegates.
+   * The pseudonym that funds the delegate signs it, because the delegate knows no other pseudonym of its member.
+   */
   async #handOver(supply: Supply, delegate: Hex) {
     const { participant } = this.#context.member;
     const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
@@ -196,7 +212,7 @@ export class Supplies implements Feature<'supply.'> {
     await taskOf(supply).mutex(async () => {
       const { signerIndex, viaDelegate } = supply.record;
       const wanted = signerIndex ?? (viaDelegate ? pseudonymIndex : FLEET_PSEUDONYM);
-      // With two signers, the customer's own gateways would be a second use.
+      // One pseudonym must sign all mandates. Otherwise the maker would see the customer's own delegates as a second use of the invitation.
       if (pseudonymIndex !== wanted)
         throw shareError(
           'SUPPLY_INVALID',
@@ -210,7 +226,10 @@ export class Supplies implements Feature<'supply.'> {
     return { invitation: fleetInvitationText({ ...file, mandate: { delegate, signature } }) };
   }
 
-  /** Runs a round now. The change is stored and will be retried, so the view shows an error. */
+  /**
+   * Runs the supply's background task now, and returns its view.
+   * An error appears in the view instead of being thrown, because the change is stored and will be retried.
+   */
   async #advance(supply: Supply, caller: CallContext) {
     await taskOf(supply)
       .runNow(() => supply.round(caller))
@@ -220,7 +239,10 @@ export class Supplies implements Feature<'supply.'> {
     return describeSupply(this.#context, supply);
   }
 
-  /** Runs a step after which more leaves. It reads the maker's letter first, so that nothing starts after a withdrawal. */
+  /**
+   * Runs a step that causes more data to be sent.
+   * It first reads the maker's latest message, so nothing starts after the maker has withdrawn the invitation.
+   */
   async #extend(request: RequestOf<'supply.confirm'>, caller: CallContext, work: (supply: Supply) => Promise<void>) {
     const supply = this.#require(request.supply);
     await taskOf(supply).runNow(() => supply.round(caller));

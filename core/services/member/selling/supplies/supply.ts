@@ -1,6 +1,8 @@
 /**
- * Runs one accepted invitation to a fleet: reads the maker's letter, and writes the customer's.
- * Invariant: a letter of the maker can end shares, but never makes anything leave.
+ * The customer's side of one accepted invitation to a fleet, the table in which a machine maker collects its customers' readings.
+ * Both sides keep an encrypted status message, a letter, in a mailbox at the storage nodes.
+ * Each round reads the maker's letter, with its template and decisions, and updates the customer's letter, which lists the shared machines.
+ * Invariant: a letter of the maker can end shares, but never causes any data to be sent.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../../../base/assert.ts';
@@ -50,7 +52,7 @@ export class Supply {
   record: SupplyRecord;
   file: ReturnType<typeof readFleetInvitation>;
   readonly supplyId: Hex;
-  /** Null until the invitation is stored. */
+  /** The background task that calls `round`. It is null until the invitation is stored. */
   task: Task | null = null;
   readonly #context: SupplyContext;
 
@@ -65,12 +67,12 @@ export class Supply {
     return this.record.letter.template;
   }
 
-  /** The maker's name for sentences and for the list of shares. */
+  /** The maker's name as shown in messages and in the list of shares. */
   get makerName(): string {
     return this.file.from === undefined ? this.template.name : claimedName(this.file.from) || this.template.name;
   }
 
-  /** The pseudonym that binds the invitation: this home's, or that of a delegate's member. */
+  /** The pseudonym by which the maker knows this customer. In a delegate, a home that acts for a member, it is that member's pseudonym. */
   get customer(): Hex {
     return customerOf(this.file.fleet, this.#author, this.#mandate);
   }
@@ -113,7 +115,7 @@ export class Supply {
   /** Takes the next steps, and returns the pause before the next round. The caller must hold the task's mutex. */
   async round(caller: CallContext): Promise<number | null> {
     const { member } = this.#context;
-    // A running program has a task for the first enrolment.
+    // Only a single command enrols a new member here. A running program has a separate task for that.
     const isMember = member.participant.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
     if (!isMember) return PAUSE_MS.joining;
     const isStored = this.record.letter.isWithdrawn || (await this.#read());
@@ -122,7 +124,7 @@ export class Supply {
       for (const machine of machines) if ((await this.stateOfMachine(machine)) !== 'ended') await this.end(machine, caller);
       return null;
     }
-    // A second use is written until the maker has seen it.
+    // If someone else has used the invitation first, we keep writing our letter until the maker has noticed this second use.
     const isSeen = letter.secondUses.includes(this.customer) || letter.secondUses.length === SECOND_USES_MAX;
     if (viaDelegate || (isShutOut(letter, this.customer) && isSeen)) return PAUSE_MS.running;
     const offered = await this.#write(isStored);
@@ -135,26 +137,30 @@ export class Supply {
     return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account.address;
   }
 
-  /** A member's own letter needs a mandate too, if another of its pseudonyms has signed for its delegates. */
+  /**
+   * The signature that lets this home write for the customer's pseudonym.
+   * Even the member's own home needs one, if another of its pseudonyms has signed for its delegates.
+   */
   get #mandate(): Hex | undefined {
     const index = this.record.signerIndex ?? FLEET_PSEUDONYM;
     if (index === FLEET_PSEUDONYM) return this.file.mandate?.signature;
     return signFleetMandate(this.#context.member.participant.keysOf(index).account, this.file.fleet, this.#author);
   }
 
-  /** Returns whether the nodes have this home's last letter. */
+  /** Reads the mailbox, and applies the maker's letter. Returns whether the storage nodes hold the last letter that this home sent. */
   async #read(): Promise<boolean> {
     const { sent } = this.record;
     const { fleet } = this.file;
     const { letters, isStored } = await readLetters(this.#context.member.participant, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
     const makers = letters.find(({ author }) => author === fleet.maker);
     if (makers !== undefined) await this.#take(makers);
-    // A restored home finds a later letter of its own, with machines that it has lost.
+    // The serial must match exactly. A home from a backup may find a later letter of its own, which names machines that it no longer has.
     return isStored && letters.some(({ author, serial }) => author === this.#author && serial === sent?.serial);
   }
 
   async #take({ serial, box, opening, rules }: Letter): Promise<void> {
-    // A closing letter counts also if the maker's restored home has given it a lower serial.
+    // A letter that withdraws the invitation counts even with a lower serial, because the maker's home may have been restored from a
+    // backup.
     const isClosed = rules?.access === 'closed';
     if (serial <= this.record.serial && !isClosed) return;
     const before = this.record.letter;
@@ -189,7 +195,7 @@ export class Supply {
     }
   }
 
-  /** Returns the machines of the letter. */
+  /** Sends the customer's letter, unless the storage nodes already hold the same one. Returns the machines that it lists. */
   async #write(isStored: boolean): Promise<OfferedMachine[]> {
     const { participant } = this.#context.member;
     const { fleet } = this.file;

@@ -1,4 +1,8 @@
-/** Describes what a customer supplies to a fleet. */
+/**
+ * Builds the view that a customer sees of an invitation to a fleet, the table in which a machine maker collects its customers' readings.
+ * For each of the customer's machines, the view shows the chosen columns, whether the maker has accepted the machine, and how much was
+ * delivered. The maker's decisions come from `letter`, its latest message to the customer.
+ */
 
 import { assert } from '../../../../base/assert.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';

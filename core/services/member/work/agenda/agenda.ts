@@ -1,7 +1,9 @@
 /**
- * The agenda holds a member's unfinished work on datasets, requests, offers and purchases. Its jobs survive a restart or an outage.
- * A run is one attempt to advance a job. Invariants: a job has at most one run at a time, and only decisions of the user reach a run.
- * An order or a subscription buys only while it attends the job. That permission is never stored, so a job that resumes buys nothing.
+ * The agenda is a member's persistent job queue. A job is unfinished work on a dataset, request, offer, purchase or deletion, and survives
+ * restarts and outages. A run is one attempt to advance a job. Jobs normally run in the background, but a caller can also "attend" a job,
+ * which runs it at once and waits for the result.
+ * Invariants: a job has at most one run at a time, and a run acts only on the user's decisions.
+ * An order or a subscription buys only while it attends the job. That permission is never stored, so a job that resumes cannot buy with it.
  */
 import { type AppError, cancelled, isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { Clock } from '../../../../base/ports.ts';
@@ -15,7 +17,7 @@ import type { Caller, Progress } from '../progress.ts';
 import { type JobState, type Outcome, type RunEnd, verdictOf } from './schedule.ts';
 import { type Job, type JobName, jobDocument, jobKey, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
 
-/** The number of background runs of one kind. Each kind has its own limit, so that long proofs cannot delay a trade. */
+/** The most concurrent background runs for each kind of job. Each kind has its own limit, so long proofs cannot delay a trade. */
 const RUNS_MAX = 4;
 const undecided: Job['decided'] = { accept: false, confirm: false };
 
@@ -32,7 +34,7 @@ export interface JobView {
   readonly attended: boolean;
 }
 
-/** A caller that waits for a job. An order or a subscription brings the rule by which it buys. */
+/** A caller that waits for a job. An order or a subscription passes the `rule` that decides whether to buy. */
 export type Attendant = Caller & { readonly rule?: BuyingRule | undefined };
 
 export interface AgendaPorts {
@@ -43,7 +45,7 @@ export interface AgendaPorts {
   readonly run: (job: Job, caller: Attendant) => Promise<Outcome>;
   /** Whether the job must come to its end, because money is locked in its trade or because it is a deletion. */
   readonly isUnderWay: (name: JobName) => Promise<boolean>;
-  /** `view` is null if the job was removed. */
+  /** Called whenever a job's state or progress changes. `view` is null if the job was removed. */
   readonly onChange: (name: JobName, view: JobView | null) => void;
   readonly onUnreadable: (error: AppError) => void;
   /** Receives the errors that no caller gets. */
@@ -54,7 +56,7 @@ interface Item {
   job: Job;
   /** The job as it is on the disk, in JSON. */
   stored: string | undefined;
-  /** How the last run left the job. `dueAt` is a time of the chain. */
+  /** The job's state after its last run. It runs again after `againMs`, or when the chain's time passes `dueAt`. */
   rest: { readonly state: JobState; readonly sinceMs: number; readonly againMs: number | null; readonly dueAt: number | null };
   progress: Progress | null;
   error: unknown;
@@ -94,7 +96,9 @@ export class Agenda {
     for (const item of this.#items.values()) this.#start(item);
   }
 
-  /** Whether any job can go on without the user. A deletion that waits for the storage nodes does not count, because that takes weeks. */
+  /**
+   * Whether any job can continue without the user. A deletion that waits for the storage nodes does not count, because that takes weeks.
+   */
   get hasWork(): boolean {
     const items = [...this.#items.values()].filter(({ job, rest }) => job.kind !== 'deletion' || rest.state !== 'waiting-for-other');
     return this.#expected.size > 0 || items.some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
@@ -115,7 +119,7 @@ export class Agenda {
     return [...this.#items.values()].map(jobView);
   }
 
-  /** Adds or resumes a job, and runs it in the background. `decided` gives a removed job its decisions back. */
+  /** Adds or resumes a job, and runs it in the background. Pass `decided` to restore the user's decisions for a job that was removed. */
   async add(name: JobName, decided?: Job['decided']): Promise<void> {
     const item = this.#put(name, (earlier) => decided ?? earlier);
     await this.#store(item);
@@ -129,7 +133,7 @@ export class Agenda {
 
   /**
    * Runs a job at once, and returns when it is done or waits for another party. Throws the run's error, or the reason for cancelling.
-   * A window does not get network errors, because the job waits for the network. Its decisions are added to the earlier ones.
+   * A caller from the app gets no network errors, because the job waits for the network, and its decisions are added to the earlier ones.
    * A command gets all errors, and its decisions replace the earlier ones.
    */
   async attend(name: JobName, caller: Attendant, decided: Partial<Job['decided']> = {}): Promise<void> {
@@ -145,20 +149,21 @@ export class Agenda {
 
     let isRunning = false;
     const cancel = () => {
-      // The active run may belong to another caller.
+      // Do not abort a run that belongs to another caller.
       if (isRunning || item.callers.size === 1) item.run?.abort(cancelled());
     };
     signal.addEventListener('abort', cancel, { once: true });
 
     let end: RunEnd = { kind: 'done' };
     try {
-      // A command that runs alone is cancelled by ending its process. So its job is on the disk only after the run.
+      // A command without background work is cancelled by ending its process.
+      // Its job is therefore saved only after the run, so a cancelled job does not resume.
       await this.#store(item, !isCommand || this.#phase === 'begun');
       // This is always a new run, because an active one may have read the chain too early, or may lack a decision.
       await item.task.runNow(async () => {
         isRunning = !signal.aborted && !item.job.paused;
         end = isRunning ? await this.#run(item, caller.rule) : { kind: 'error', error: cancelled() };
-        // Another caller's run follows at once. It must not buy for a command that has failed.
+        // Drop a failed command's decision to buy now, because another caller's run follows at once and would act on it.
         if (end.kind === 'error' && isCommand && item.buyer === caller && item.callers.size > 1)
           item.job = { ...item.job, decided: { ...item.job.decided, accept: false } };
         return nextRunOf(item, end);
@@ -187,7 +192,7 @@ export class Agenda {
   }
 
   async remove(name: JobName): Promise<void> {
-    // Somebody may resume the job while its run ends.
+    // Pause again if another caller resumed the job while we waited for its run to end.
     do await this.pause(name);
     while (this.view(name)?.entry.paused === false);
     const item = this.#items.get(jobKey(name));
@@ -321,13 +326,13 @@ export class Agenda {
     item.task.wake(SLOW_RETRY_MS);
   }
 
-  /** In doubt, money counts as locked. */
+  /** Whether the job's trade has money locked. If the check fails, we assume that it has. */
   #isLocked({ job }: Item): Promise<boolean> {
     return this.#ports.isUnderWay(job).catch(() => true);
   }
 
   async #drop(item: Item): Promise<void> {
-    // The task's own run may be the caller, so its end cannot be awaited.
+    // Do not await the stop, because this method may be called from the task's own run.
     void item.task.stop();
     this.#items.delete(jobKey(item.job));
     this.#ports.onChange(item.job, null);

@@ -1,4 +1,8 @@
-/** Describes the agenda's jobs for the windows: as tasks, and as the topics that a job changes. */
+/**
+ * Reports a member's background jobs, such as offers and purchases, to the app's windows.
+ * The agenda, which is the job queue, calls this code whenever a job changes.
+ * It updates the job's entry in the app's list of tasks, and announces the topics (kinds of data) that the windows must reload.
+ */
 
 import { hash } from 'node:crypto';
 import type { AboutView, Topic } from '../../../../operations/shapes.ts';
@@ -19,7 +23,7 @@ const topicsByKind: Readonly<Record<JobName['kind'], readonly Topic[]>> = {
 
 type Work = MemberEvents['work'];
 
-/** Returns the agenda's `onChange`. A run that changes nothing makes no window reload. */
+/** Returns the agenda's `onChange` callback. If a run changes nothing, the windows are not asked to reload. */
 export function jobReporter(participant: LocalHome, host: MemberHost, changed: Member['changed']): AgendaPorts['onChange'] {
   const shown = new Set<string>();
   /** The jobs whose last reported state is not the usual wait for another party. */
@@ -36,9 +40,12 @@ export function jobReporter(participant: LocalHome, host: MemberHost, changed: M
   };
 }
 
-/** Returns a job's entry for the tasks drawer, or undefined if there is nothing to show. `shown` holds the unfinished entries. */
+/**
+ * Returns a job's entry for the app's list of tasks, or undefined if there is nothing to show.
+ * `shown` holds the ids of the unfinished entries.
+ */
 function workView(id: string, name: JobName, view: JobView | null, shown: Set<string>): Work | undefined {
-  // The main process already lists the work that a window has started.
+  // Skip a job for which a caller is waiting, because the app's main process already lists the work that a window has started.
   if (view?.attended === true) return undefined;
   const state = workState(view);
   const isQuiet = view?.state === 'running' && view.progress === null;

@@ -1,4 +1,7 @@
-/** Decides what becomes of a job after a run, and when the job runs again. */
+/**
+ * The retry policy for a member's background jobs, such as offers and purchases.
+ * From the result or the error of one run, it decides the job's next state, and when the job runs again.
+ */
 
 import { isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -12,14 +15,16 @@ const POLL_LATE_MS = 6 * 3_600_000;
 const REPETITIONS_MAX = 3;
 /** These errors mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
 const processErrors: readonly ErrorCode[] = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
-/** These blocking errors can end without the user, such as high fees. The job shows the error, and keeps trying. */
+/** Errors that can go away without the user, such as high fees. The job shows the error, and keeps trying. */
 const changingErrors: readonly ErrorCode[] = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE', 'CHAIN_OUTCOME_UNKNOWN'];
 
 /** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
 
 /**
- * `done`: no automatic step is left. `waits`: another party must act before `dueAt`, a time of the chain. It is null if unknown or past.
+ * The result of a successful run. `dueAt` is in seconds of the chain's time.
+ * `done`: no automatic step is left.
+ * `waits`: another party must act before `dueAt`, which is null if it is unknown or past.
  * `sleeps`: nothing can be done before `dueAt`.
  */
 export type Outcome =
@@ -34,7 +39,9 @@ interface Verdict {
   readonly againMs: number | null;
 }
 
-/** `tries` is the number of runs that failed in a row just before this run. */
+/**
+ * Returns a job's next state, and the delay until its next run. `tries` is the number of consecutive runs that failed just before this one.
+ */
 export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'done') return { state: 'gone', againMs: null };
   if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? POLL_MS : POLL_LATE_MS };

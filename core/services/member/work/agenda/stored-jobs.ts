@@ -1,4 +1,7 @@
-/** Stores each job of the agenda as a document of its own. */
+/**
+ * Saves and loads the jobs of the agenda, a member's queue of unfinished work such as offers and purchases.
+ * Each job is a separate document in the home. Earlier releases kept all jobs in one list, which this file still reads and migrates.
+ */
 import { z } from 'zod';
 import type { AppError } from '../../../../base/app-error.ts';
 import { type Documents, documentFamily, recordReader, singleDocument } from '../../../../sharing/documents.ts';
@@ -7,7 +10,10 @@ const jobSchema = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase', 'deletion']),
   id: z.string().min(1).max(80),
   paused: z.boolean(),
-  /** The user's decisions about a purchase. For a dataset, `prove` asks for the proofs of all readings. */
+  /**
+   * The user's decisions: whether to buy an offer (`accept`), and whether to confirm the purchase.
+   * For a dataset, `prove` asks for the proofs of all readings.
+   */
   decided: z.strictObject({ accept: z.boolean(), confirm: z.boolean(), prove: z.boolean().exactOptional() }),
   sinceMs: z.int(),
 });
@@ -30,14 +36,14 @@ export async function loadJobs(documents: Documents, onUnreadable: (error: AppEr
   const { record, records } = recordReader(documents, onUnreadable);
   const single = await records(jobDocuments);
   const list = await record(listDocument);
-  // The list wins, because no job changes before `splitJobList` has removed the list.
+  // If a job is stored in both forms, the old list takes precedence, because no job changes before `splitJobList` has removed the list.
   const jobs = [...single.map(({ job }) => job), ...(list?.entries ?? [])];
   return [...new Map(jobs.map((job) => [jobKey(job), job])).values()].sort((left, right) => left.sinceMs - right.sinceMs);
 }
 
 /** Moves the jobs of an earlier release into single documents. Call it before changing a job. It is safe to repeat after a crash. */
 export async function splitJobList(documents: Documents): Promise<void> {
-  // `loadJobs` has reported an unreadable list. Such a list stays on the disk.
+  // An unreadable list is ignored and stays on the disk. `loadJobs` has already reported it.
   const list = await recordReader(documents, () => undefined).record(listDocument);
   if (list === undefined) return;
   for (const job of list.entries) await saveJob(documents, job);

@@ -1,4 +1,8 @@
-/** Pure rules that say when the user hears of a changed health, and in which words (docs/spec/health.md). */
+/**
+ * Decides when and how the user is told that a flow of readings has become late, has stopped, or works again (docs/spec/health.md). Such a
+ * flow is a source (a connection to a machine), a feed that sells its readings, or a subscription that buys them. A change may have to last
+ * a while before it is announced, and simultaneous changes are combined. These functions are pure, and monitor.ts calls them.
+ */
 
 import { english, listed, type Sentence, say, sentenceOf, verbatim } from '../../../../base/sentence.ts';
 import type { HealthEntryView, HealthView } from '../../../../operations/health.ts';
@@ -20,17 +24,23 @@ export function needsAttention({ cause }: Condition): boolean {
   return !['flowing', 'off-hours', 'waiting', 'paused', 'ended', 'unknown'].includes(cause);
 }
 
-/** Returns 0 for no trouble, 1 for late and 2 for stopped. A question counts as 0, because it has a notification of its own. */
+/**
+ * Returns 0 for no problem, 1 for late and 2 for stopped.
+ * Waiting for the user's answer to a question counts as 0, because it has its own notification.
+ */
 export function severityOf(condition: Condition | undefined): number {
   if (condition === undefined || !needsAttention(condition) || condition.cause === 'question') return 0;
   return condition.state === 'late' ? 1 : 2;
 }
 
-/** Returns how long a condition must last before it is announced. `isRepeat`: it has returned soon after its last announcement. */
+/**
+ * Returns how long a new condition must last before it is announced.
+ * `isRepeat` means that the condition has returned soon after its last announcement.
+ */
 export function announceAfterMs(before: Condition | undefined, now: Condition, isRepeat: boolean): number {
   const rise = severityOf(now) - severityOf(before);
   if (severityOf(before) > 0 && rise <= 0 && isRepeat) return 30 * MINUTE_MS;
-  // The machines behind a source come back one by one.
+  // Wait longer after a source has recovered, because its machines come back one by one.
   const isReturning = before?.cause === 'source' && now.cause !== 'source' && severityOf(now) > 0;
   if (now.cause === 'offline' || isReturning) return 5 * MINUTE_MS;
   if (rise < 0) return MINUTE_MS;
@@ -45,7 +55,10 @@ export function isNews({ about, before, health }: Change): boolean {
   return severityOf(health) > 0 && health.cause !== 'source';
 }
 
-/** Returns what the webhook gets: each trouble and its end. A source's message covers its feeds. */
+/**
+ * Returns the changes to post to the webhook: the start and the end of each problem.
+ * If a source is the cause, its feeds get no message of their own.
+ */
 export function postedChanges(changes: readonly Change[]): HealthChange[] {
   const isTrouble = (condition: Condition | undefined) =>
     condition !== undefined && needsAttention(condition) && condition.cause !== 'source';
@@ -56,7 +69,7 @@ export function postedChanges(changes: readonly Change[]): HealthChange[] {
     });
 }
 
-/** Returns one notification for all changes, which describes the worst. */
+/** Combines all changes into one notification, which describes the worst change and names the others. */
 export function noticeOf(changes: readonly Change[]): Notice | undefined {
   const [worst, ...others] = changes.toSorted((left, right) => severityOf(right.health) - severityOf(left.health));
   if (worst === undefined) return undefined;

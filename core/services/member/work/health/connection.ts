@@ -1,10 +1,14 @@
-/** Chooses the parts of the network on which the health of a feed or a subscription depends. */
+/**
+ * Returns the state of the network services that a feed needs to sell readings, or that a subscription needs to buy them.
+ * These are the chain, the authorities and the storage nodes.
+ * The health check uses the result to recognise when an outage of the network is the cause of a problem.
+ */
 import type { ConnectionPartView } from '../../../../operations/connection.ts';
 import type { Member } from '../member.ts';
 
 export async function neededParts({ participant, health }: Member, kind: 'feed' | 'subscription'): Promise<ConnectionPartView[]> {
   const { connection } = participant;
   const { chain, authorities, storage } = health.isActive ? await connection.recentView() : connection.view();
-  // A buyer needs only enough storage nodes for a delivery.
+  // `limited` storage is no problem for a subscription, because enough storage nodes still answer to deliver data.
   return kind === 'subscription' && storage.state === 'limited' ? [chain, authorities] : [chain, authorities, storage];
 }

@@ -1,6 +1,7 @@
 /**
- * Gives all views the health of each source, feed and subscription, and announces the changes that last (docs/spec/health.md).
- * The home stores what was announced, so a restart repeats nothing.
+ * Watches whether readings keep flowing through each source (a connection to a machine), feed and subscription (docs/spec/health.md). Every
+ * ten seconds, it examines each one, and finds it working, late or stopped. Views show the current result, but only lasting changes are
+ * announced, by notification, log and webhook. The home stores what was announced, so a restart repeats no announcement.
  */
 import { hostname } from 'node:os';
 import { z } from 'zod';
@@ -17,7 +18,10 @@ import { announceAfterMs, type Change, isNews, keyOf, needsAttention, noticeOf, 
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 
 const CHECK_MS = 10_000;
-/** Nothing is announced for this long after a start, a sleep, or a notification of several changes. */
+/**
+ * Nothing is announced for this long after the program starts, after the computer has slept, or after a notification that combined several
+ * changes.
+ */
 const QUIET_MS = 60_000;
 const REPEAT_MS = 3_600_000;
 
@@ -54,7 +58,7 @@ interface Tracked {
   examinedMs: number;
   /** The change that waits for its announcement. */
   pending: { readonly key: string; readonly sinceMs: number } | undefined;
-  /** When each condition last replaced a trouble. Every return within the hour renews the time. */
+  /** When each condition last followed a problem. Every return within the hour renews the time, so a flapping subject can be recognised. */
   readonly returnedMs: Map<string, number>;
 }
 
@@ -89,12 +93,12 @@ export class HealthMonitor {
     this.webhook.begin();
   }
 
-  /** Whether the program does its background work. Otherwise nothing flows, whatever the network does. */
+  /** Whether the program's background work is running. Without it, no readings flow, regardless of the network's state. */
   get isActive(): boolean {
     return this.#task.isActive;
   }
 
-  /** Call this when a subject has gone. */
+  /** Starts a check now. Call this when a subject has been removed. */
   refresh(): void {
     this.#task.wake();
   }
@@ -119,13 +123,13 @@ export class HealthMonitor {
       .sort((left, right) => order.indexOf(left.about.kind) - order.indexOf(right.about.kind));
   }
 
-  /** A damaged document only makes the monitor announce the present troubles again. */
+  /** The last announced health of each subject. If the document is damaged, the current problems are simply announced again. */
   readonly #announced = once(async () => {
     const stored = await this.#ports.documents.load(healthDocument).catch((error: unknown) => void this.#ports.onFault(error));
     return new Map(stored?.announced);
   });
 
-  /** A provider that fails is logged once, and does not hide the others. */
+  /** Collects the subjects of all providers. A provider that fails is logged once, and does not hide the others. */
   async #subjects(): Promise<Subject[]> {
     const subjects: Subject[] = [];
     for (const provider of this.#providers)
@@ -148,7 +152,7 @@ export class HealthMonitor {
     }
 
     const tracked = this.#tracked.get(key);
-    // After a restart, a trouble keeps its start time. `working` starts again, because nothing ran meanwhile.
+    // After a restart, a problem keeps its start time. The time of `working` starts again, because nothing ran in between.
     const before = tracked?.entry.health ?? (finding.state === 'working' ? undefined : announced);
     const firstSeenMs = before?.state === finding.state ? before.sinceMs : null;
     const entry = { about, name, health: findingView(finding, Math.floor(finding.sinceMs ?? Math.min(firstSeenMs ?? nowMs, nowMs))) };
@@ -175,7 +179,8 @@ export class HealthMonitor {
     }
 
     const nowMs = clock.nowMs();
-    // Two quiet times never follow each other, so even a very slow computer announces.
+    // A long gap since the last check suggests that the computer slept, so a quiet time begins.
+    // Two quiet times never follow each other, because a very slow computer would otherwise never announce anything.
     if (Math.abs(nowMs - this.#checkedMs) > QUIET_MS && Math.abs(this.#checkedMs - this.#quietFromMs) >= QUIET_MS)
       this.#quietFromMs = nowMs;
     this.#checkedMs = nowMs;
@@ -206,7 +211,8 @@ export class HealthMonitor {
     }
 
     const news = changes.filter(isNews);
-    // Scripts take a `notice` for a trouble of the one thing that it names. A person gets one for all changes.
+    // With `logHealth`, scripts read the notices, and expect each to report a problem of the one subject that it names.
+    // A person instead gets one notice for all changes.
     const troubles = news.filter(({ health }) => severityOf(health) > 0);
     for (const group of host.logHealth === undefined ? [news] : troubles.map((trouble) => [trouble])) {
       const notice = noticeOf(group);
@@ -225,13 +231,13 @@ function findingView(finding: Finding, sinceMs: number | null): HealthView {
 /** Notes since when the health differs from the announced one. Returns whether that has lasted long enough. */
 function trackChange(tracked: Tracked, before: Change['before'], nowMs: number): boolean {
   const { health } = tracked.entry;
-  // Missing evidence neither begins nor ends a trouble. An answer or a timeout soon decides.
+  // An unknown health neither begins nor ends a problem. An answer or a timeout will soon settle it.
   if (health.cause === 'unknown') return false;
   if (before === undefined ? health.cause === 'ended' : keyOf(before) === keyOf(health)) {
     tracked.pending = undefined;
     return false;
   }
-  // A trouble whose cause keeps changing must be announced too.
+  // All changes for the worse share one timer, so a problem whose cause keeps changing is still announced.
   const key = severityOf(health) > severityOf(before) ? 'worse' : keyOf(health);
   if (tracked.pending?.key !== key) tracked.pending = { key, sinceMs: nowMs };
   const isRepeat = Math.abs(nowMs - (tracked.returnedMs.get(keyOf(health)) ?? -Infinity)) < REPEAT_MS;

@@ -1,4 +1,8 @@
-/** Pure rules that turn the facts about a source, a feed or a subscription into its health. The first rule that applies wins. */
+/**
+ * Decides whether a flow of readings is working, late or stopped, and explains the cause and the remedy to the user. There is one function
+ * for each kind of flow. A source collects readings from a machine, a feed sells them in periods such as hours, and a subscription buys
+ * those periods. The functions are pure, and their rules are listed in order of priority.
+ */
 
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, listed, say, sentenceOf } from '../../../../base/sentence.ts';
@@ -12,7 +16,7 @@ import type { Confirmation } from '../../../../sharing/listings/share-rules.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import { expectedPeriods, hasLasted, isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
 
-/** Without `sinceMs`, the state counts from when it was first seen. */
+/** The result of a health check. Without `sinceMs`, the state counts from when it was first seen. */
 export interface Finding extends Pick<HealthView, 'state' | 'cause' | 'why'> {
   readonly remedy?: LocalizedText | undefined;
   readonly sinceMs?: number | undefined;
@@ -20,7 +24,7 @@ export interface Finding extends Pick<HealthView, 'state' | 'cause' | 'why'> {
 
 /** A feed has stopped when this many periods in a row are not for sale. */
 export const UNSOLD_MAX = 3;
-/** The periods since the last delivery after which a subscription is late, and has stopped. */
+/** A subscription counts as late, or as stopped, after this many expected periods without a delivery. */
 const OVERDUE_PERIODS = { late: 2, stopped: 6 };
 
 export const notRunning: Finding = {
@@ -37,21 +41,21 @@ const offline: Finding = {
   remedy: say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
 };
 
-/** After a restore of the network, work waits as it does offline. It may need the user's consent to go on. */
+/** After the network was restored from a backup, work waits as if it were offline. It may need the user's consent to continue. */
 const networkRestored: Finding = {
   ...offline,
   why: say`The network was restored from a backup.`,
   remedy: say`Follow the notice in the app, or run "vouchsafe network reconcile".`,
 };
 
-/** `parts` are the parts of the network that the work needs. */
+/** Returns a finding if one of the needed network services (`parts`) is down or limited, and otherwise null. */
 function outageOf(parts: readonly ConnectionPartView[]): Finding | null {
   const failed = parts.find(({ state }) => state === 'down' || state === 'limited');
   if (failed === undefined) return null;
   return { ...offline, why: failed.why ?? offline.why, remedy: failed.remedy ?? offline.remedy };
 }
 
-/** Returns `working` only if all parts have answered recently. */
+/** Returns the given `working` finding only if all needed services have answered recently. Otherwise the cause is `unknown`. */
 function ifConfirmed(working: Finding, parts: readonly ConnectionPartView[]): Finding {
   const why = parts.find(({ state }) => state === 'unknown')?.why;
   return why ? { state: 'late', cause: 'unknown', why } : working;
@@ -79,10 +83,10 @@ export interface Demand {
 
 export interface SourceFacts {
   readonly series: ReadonlyMap<string, SeriesFlow>;
-  /** Whether a test of the broker uses the source's client id. */
+  /** Whether the source is paused because a test of its MQTT broker is using its client id. */
   readonly isPaused: boolean;
   readonly error: ErrorView | null;
-  /** Whether the error keeps out all readings. */
+  /** Whether the error prevents all readings from arriving. */
   readonly hasFailed: boolean;
   readonly question: ErrorView | null;
   readonly startedMs: number;
@@ -115,7 +119,10 @@ function isOffDuty(facts: SourceFacts, demand: Demand, nowMs: number): boolean {
   return cause === 'off-hours' || (cause !== 'silent' && isOffAt(demand.calendar, nowMs));
 }
 
-/** Returns null while readings arrive. If any of its feeds has working hours, a source is silent only while a feed misses readings. */
+/**
+ * Explains why a source gets no readings, or returns null while they arrive.
+ * If any of its feeds has working hours, the source counts as silent only while some feed expects readings.
+ */
 function sourceFlow(facts: SourceFacts, nowMs: number): Finding | null {
   const { series, demands = [] } = facts;
   const flow = flowFinding(facts, { series: [...series.keys()], createdMs: 0, calendar: [] }, nowMs);
@@ -128,7 +135,7 @@ function isFirstOverdue({ startedMs, firstWithinMs }: SourceFacts, { createdMs, 
   return hasLasted(firstWithinMs, Math.max(startedMs, createdMs), nowMs, calendar);
 }
 
-/** Returns null while readings arrive. */
+/** Explains why the series in `demand` get no readings, or returns null while they arrive. */
 function flowFinding(facts: SourceFacts, demand: Demand, nowMs: number): Finding | null {
   const flows = demand.series.flatMap((name) => facts.series.get(name) ?? []);
   if (flows.length === 0) {
@@ -152,7 +159,7 @@ export interface FeedFacts extends Demand {
   readonly connection: readonly ConnectionPartView[];
   /** Whether trading waits after a restore of the network. */
   readonly isRestored: boolean;
-  /** Why no period closes. */
+  /** The error that keeps the feed from finishing its periods, if any. */
   readonly error: ErrorView | null;
   /** Why the listing is not published, why a period is not recorded, or why a subscriber gets no offer. */
   readonly offerError: ErrorView | null;
@@ -169,11 +176,11 @@ export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Fi
   ended: { state: 'stopped', cause: 'ended', why: say`The feed has ended.` },
 };
 
-/** The worst finding counts, so a lasting small trouble hides no greater one. */
+/** Returns the worst of a feed's findings, so a small lasting problem cannot hide a greater one. */
 export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
   const { source, error, offerError } = facts;
   const flow = sourceTrouble(facts, nowMs) ?? flowFinding(source.facts, facts, nowMs);
-  // The last period of a shift closes after it, and can wait until the next one.
+  // The last period of a shift closes after the shift has ended. If it cannot be sold, that report can wait until the next shift.
   const mayWait = facts.unsold.length < UNSOLD_MAX && isOffAt(facts.calendar, nowMs);
   const findings = [
     flow === offHours ? null : flow,
@@ -245,7 +252,7 @@ export interface SubscriptionFacts {
   readonly state: SubscriptionView['state'];
   readonly isFeedEnded: boolean;
   readonly hasNewVersion: boolean;
-  /** Whether a round, which includes writing the table, has succeeded since the program started. */
+  /** Whether the subscription's background task, which also writes the buyer's table, has succeeded since the program started. */
   readonly hasWorked: boolean;
   readonly connection: readonly ConnectionPartView[];
   /** Whether trading waits after a restore of the network. */
@@ -257,7 +264,7 @@ export interface SubscriptionFacts {
   readonly startMs: number;
   /** When the latest paid period was offered. */
   readonly deliveredMs: number | null;
-  /** Only for a share that has delivered nothing. */
+  /** Whom the owner has confirmed as its partner. It is set only for a share that has delivered nothing yet. */
   readonly confirmation?: Confirmation | undefined;
 }
 
@@ -267,7 +274,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   const { state, timetable, startMs, deliveredMs } = facts;
   const troubles = [facts.isRestored ? networkRestored : null, outageOf(facts.connection), facts.error && errorFinding(facts.error)];
   const trouble = worstOf(troubles.filter((finding) => finding !== null)) ?? null;
-  // The last periods of an ended subscription must still reach the table.
+  // Report a blocking error even for an ended subscription, because its last periods must still be written to the table.
   if (trouble?.state === 'stopped') return trouble;
 
   if (state === 'stopped' || state === 'ended') return endedSubscription;

@@ -1,4 +1,8 @@
-/** Pure rules that say when readings or deliveries are overdue (docs/spec/health.md). */
+/**
+ * Decides when the health monitor should treat missing readings or deliveries as overdue (docs/spec/health.md). Each series, the readings
+ * of one sensor, may be silent for a limit that follows from its usual pace. Deliveries are expected once per period, such as each hour.
+ * Only the working hours in the machine's calendar count. All functions are pure.
+ */
 import { type Pace, usualPauseMs } from '../../../../dataset/readings/pace.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import {
@@ -14,7 +18,7 @@ import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
-/** Leaves the monitor time to notice a missed deadline before the promised time is over. */
+/** Limits are shortened by this margin, so the monitor's periodic check reports a problem within the documented time. */
 export const MARGIN_MS = 20_000;
 
 export interface SeriesFlow {
@@ -30,7 +34,9 @@ interface Silence {
   readonly sinceMs: number;
 }
 
-/** `defaultMs` is the limit while the pace is unknown. */
+/**
+ * Computes how long a series may be silent, from the usual pause between its readings. `defaultMs` is the limit while that pace is unknown.
+ */
 export function seriesFlow(pace: Pace, newestMs: number, defaultMs: number, readsFiles: boolean): SeriesFlow {
   const arrivedMs = pace.lastMs;
   const usualMs = usualPauseMs(pace);
@@ -42,7 +48,10 @@ export function seriesFlow(pace: Pace, newestMs: number, defaultMs: number, read
   return { newestMs, arrivedMs, limitMs: isBacklog ? Math.max(limitMs, defaultMs) : limitMs };
 }
 
-/** A clock that was set back must not hide a silence. */
+/**
+ * Whether a series has been silent beyond its limit.
+ * An arrival far in the future also counts, because a clock that was set back must not hide a silence.
+ */
 export function isSilent({ arrivedMs, limitMs }: SeriesFlow, nowMs: number, calendar: Calendar): boolean {
   return arrivedMs - nowMs >= limitMs || hasLasted(limitMs, arrivedMs, nowMs, calendar);
 }
@@ -53,7 +62,7 @@ export function hasLasted(limitMs: number, sinceMs: number, nowMs: number, calen
   let countedMs = 0;
   let endMs = sinceMs;
   for (const time of workingTimes(calendar, { fromMs: Math.max(sinceMs, nowMs - LOOK_BACK_MS), toMs: nowMs })) {
-    // A daily file is due once for each working day, however short its shift is.
+    // For limits of a day or more, the rest of each working day counts too, because a daily file is due however short the shift is.
     if (limitMs >= DAY_MS) countedMs += (time.fromMs - endMs) % DAY_MS;
     // A machine that stops a little early must not keep the alarm on all night.
     const isEarlyStop = time.fromMs === sinceMs && time.toMs < nowMs && lengthOf(time) < HOUR_MS;
@@ -74,7 +83,8 @@ export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: nu
   for (const time of workingTimes(calendar, { fromMs: periodRange(cadence, next).fromMs, toMs: nowMs }))
     for (next = Math.max(next, periodAt(cadence, time.fromMs)); next <= periodAt(cadence, time.toMs - 1); next++) {
       const { fromMs, toMs } = periodRange(cadence, next);
-      // Short periods stop counting outside the working hours. Daily ones go on, because the next delivery would hide a gap by morning.
+      // Short periods stop counting outside the working hours.
+      // Daily periods keep counting, because otherwise the next delivery would hide a gap by morning.
       const untilMs = periodMs < DAY_MS && isOff(calendar, { fromMs: time.toMs, toMs: nowMs }) ? time.toMs : nowMs;
       if (isExpected(timetable, next)) count += Math.max(0, Math.min(toMs, untilMs) - Math.max(fromMs, sinceMs)) / periodMs;
       if (count >= most) return count;
@@ -83,8 +93,8 @@ export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: nu
 }
 
 /**
- * Several series are silent together when one is overdue that was still on time at their last arrival.
- * So a slow series cannot hide a dead machine, and a series that ended long ago does not count.
+ * Returns whether a group of series has fallen silent, and since when. That is the case if a series is overdue that was still active when
+ * the group's last reading arrived. So a slow series cannot hide a dead machine, and a series that ended long ago does not count.
  */
 export function silenceOf(flows: readonly SeriesFlow[], nowMs: number, calendar: Calendar): Silence | null {
   const sinceMs = flows.reduce((last, { arrivedMs }) => Math.max(last, arrivedMs), 0);
