@@ -114,14 +114,14 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => running.close());
 
-test('a newcomer with coins sees none, and can ask how to trade', async () => {
+test('a newcomer who has coins is not shown them, and can ask how to trade', async () => {
   await says(running, 'The market');
   await read('new-home');
   await handsAt(running.window).press('Show me how');
   await says(running, 'Get paid');
 });
 
-test('the owner of free shares reads no word about money, and knows the partner by name', async () => {
+test("the owner of free shares sees no text about money, and sees the partner's name", async () => {
   const { window } = running;
   await share({ datasetId }, 'pump');
   const [port = 0] = await freePorts(1);
@@ -167,7 +167,7 @@ test('the partner sees the sender as unconfirmed, and its own name for it afterw
     .waitFor();
 }, 600_000);
 
-test('the first price brings the coins', async () => {
+test('the app shows coins once the user first sets a price', async () => {
   const { app, window } = running;
   await become('Ada');
   await willSaveTo(app, join(folder, 'priced.vouchsafe-share'));

@@ -296,7 +296,7 @@ test('a machine’s feed fills an empty column and skips its pause, and a templa
   await picture(customer, 'invited-new-feed');
 });
 
-test('a gateway is a second use until the app signs the file for it, and the customer ends a machine', async () => {
+test('a gateway counts as a second use of the invitation until the app signs it, and the customer ends a machine', async () => {
   const { app, window } = customer;
   const { open, pick, agree, row, choose: openRow } = handsAt(window);
   const passphrase = 'four words for a gateway';

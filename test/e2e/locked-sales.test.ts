@@ -126,7 +126,7 @@ test('a confirmed partner gets a sealed share while the app is locked', async ()
   expect(await pidsOf(app, 'vault')).toEqual([]);
 });
 
-test('deleting covers the copy, and a backup holds it', async () => {
+test("deleting a dataset also deletes the delegate's copy, and a backup includes the copy", async () => {
   const { app, window } = running;
   await ask(window, 'lock.unlock', {});
   expect(await listings()).toMatchObject([{ datasetId, buyers: [{ paid: 1 }] }]);

@@ -176,7 +176,7 @@ test("a broker's values are ticked with the keyboard, and their time is chosen",
   expect(broker.packets).not.toContain('publish');
 });
 
-test("a source's page leads to the cure for a new certificate and a new password", async () => {
+test("a source's page shows how to fix a changed certificate and a changed password", async () => {
   const { window } = running;
   await server.stop();
   await startPress('newer', server.port);

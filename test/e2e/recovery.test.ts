@@ -101,7 +101,7 @@ test('the prompt and the ways back in pass axe, and nothing overflows', async ()
   expect([...faults, ...(await checkWindow(running, 'recovery-ways-back'))]).toEqual([]);
 });
 
-test('a user with neither starts over, and returns to the old data with the passphrase', async () => {
+test('a user without recovery phrase or backup starts over, and can return to the old data with the passphrase', async () => {
   const { app, window, userData } = running;
   const before = stored();
   await press('Start over…');

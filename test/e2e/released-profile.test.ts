@@ -33,7 +33,7 @@ async function unlocked(folder: string, dataFolder = 'app', profile = 'Bea') {
   return running;
 }
 
-test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and saves its purchase', async () => {
+test('the app unlocks a profile from the second preview, encrypts and shows its dataset, and saves its purchase', async () => {
   const folder = newFolder();
   const { offers } = await openArchive<{ offers: { paidByApp: string } }>('homes-ffa6960.tar.zst', folder);
   const { app, window } = await unlocked(folder);
@@ -51,7 +51,7 @@ test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and 
   await picture(app, 'encrypted-profile');
 });
 
-test('the app unlocks a profile of c9ea441, shows its running feed, and takes readings with the old token', async () => {
+test('the app unlocks a profile from 0.1.0, shows its running feed, and accepts readings with the old token', async () => {
   const folder = newFolder();
   const { sources } = await openArchive<{ sources: { oven: InfluxSource } }>('homes-c9ea441.tar.zst', folder);
   const { app, window } = await unlocked(folder);
@@ -65,7 +65,7 @@ test('the app unlocks a profile of c9ea441, shows its running feed, and takes re
   await picture(app, 'released-feed');
 });
 
-test('the app unlocks a profile of 61c4464, reads messages by its rule, and shows its delivery', async () => {
+test('the app unlocks a profile from 0.2.0, reads messages with its saved rule, and shows its delivery', async () => {
   const folder = newFolder();
   const { brokerPorts } = await openArchive<{ brokerPorts: { app: number } }>('homes-61c4464.tar.zst', folder);
   const broker = await startBroker({ port: brokerPorts.app });
@@ -90,7 +90,7 @@ test('the app unlocks a profile of 61c4464, reads messages by its rule, and show
   await picture(app, 'released-subscription');
 });
 
-test('the app unlocks a profile of 91ee2ac, and shows its fleet and its shares', async () => {
+test('the app unlocks a profile from 0.3.0, and shows its fleet and its shares', async () => {
   const folder = newFolder();
   await openArchive('homes-91ee2ac.tar.zst', folder);
   const { app, window } = await unlocked(folder);
@@ -109,7 +109,7 @@ test('the app unlocks a profile of 91ee2ac, and shows its fleet and its shares',
   await picture(app, 'released-fleet');
 });
 
-test('the app unlocks a profile of 502106e that hosts, starts its network, and shows the customer and its readings', async () => {
+test("the app unlocks a host's profile from 0.4.0, starts its network, and shows the customer and its readings", async () => {
   const folder = newFolder();
   await openArchive('homes-502106e.tar.zst', folder);
   const { app, window } = await unlocked(folder, 'host-app', 'Max');
@@ -133,7 +133,7 @@ test('the app unlocks a profile of 502106e that hosts, starts its network, and s
   await picture(app, 'released-host');
 });
 
-test('the app unlocks a profile of 502106e that supplies, shows its machine, and takes readings with the old token', async () => {
+test("the app unlocks a customer's profile from 0.4.0, shows its machine, and accepts readings with the old token", async () => {
   const folder = newFolder();
   const { appSource } = await openArchive<{ appSource: InfluxSource }>('homes-502106e.tar.zst', folder);
   const { app, window } = await unlocked(folder);

@@ -157,7 +157,7 @@ test('an archive that other programs could read differently is refused', async (
     await expect(verify(bytes)).rejects.toMatchObject({ code: 'EVIDENCE_UNREADABLE' });
 });
 
-test('damaged and oversized files are refused in words', async () => {
+test('damaged and oversized files are refused with a clear message', async () => {
   const whole = readFileSync(vector('refunded.zip'));
   const random = new Seeded(2);
   for (let run = 0; run < 40; run++) {

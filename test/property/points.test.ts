@@ -109,7 +109,7 @@ test.each([
   'm,t=1,t=2 v=1',
   ',t=1 v=1',
   'm,t s="a\nm v=9\n"',
-])('takes nothing of %j, and keeps its neighbours', (line) => {
+])('stores nothing from the line %j, and keeps the lines around it', (line) => {
   const { readings, ...rest } = parse(`a v=1\n${line}\nb v=2\n`);
   expect([readings.map(([name]) => name), rest]).toEqual([['a.v', 'b.v'], { bad: 1, line: 2 }]);
   const read = () => fileRows('a v=1 1706601600', ...`${line} 1706601600`.split('\n'));
@@ -148,7 +148,7 @@ test('a damaged line never throws, and never changes the line before it', () => 
   fc.assert(property, { numRuns: 3000 });
 });
 
-test.each(['\\', '"', ',', '1', ' ', 'a=', 'm v="a\n'])('ends on a million characters of %j', (unit) => {
+test.each(['\\', '"', ',', '1', ' ', 'a=', 'm v="a\n'])('terminates on a million characters of %j', (unit) => {
   const flood = unit.repeat(1e6 / unit.length);
   for (const body of [`m${flood}x`, `m v=${flood}x y`]) expect(parse(body).readings).toEqual([]);
 });

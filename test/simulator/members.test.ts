@@ -15,6 +15,6 @@ test('buys through subscriptions, an order, shares and an invited fleet while th
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]/);
 });
 
-test.each(canaries)('can still put in the fault: $name', ({ edit }) => {
+test.each(canaries)('the fault can still be injected: $name', ({ edit }) => {
   expect(editedSource(edit)).not.toContain(edit.find);
 });

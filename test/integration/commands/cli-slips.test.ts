@@ -245,7 +245,7 @@ describe('`vouchsafe run`', () => {
     expect(readdirSync(home)).not.toContain('run.sock');
   });
 
-  test('leaves a socket after kill -9 that hinders neither a command nor the next `run`', async () => {
+  test('the socket left after kill -9 blocks neither a command nor the next `run`', async () => {
     await (await running()).end('SIGKILL');
     // On Windows, the socket is a named pipe, which ends with its process.
     expect(readdirSync(home).includes('run.sock')).toBe(!isWindows);

@@ -97,7 +97,7 @@ test("the first checkpoint needs an approval, and the authority's node must prov
   expect(await rulingOn({ checkpoint })).toContain('must be updated');
 });
 
-test('after the first checkpoint, `status` says that answers are verified, and names a liar', async () => {
+test('after the first checkpoint, `status` says that answers are verified, and reports a lying node', async () => {
   await publish();
   expect(await publishCheckpoint(home, lock)).toEqual({ isNew: false });
   net.nodes[0].lie = changing('vouchsafe_provenCall', (proof: object) => ({ ...proof, nodes: [] }));

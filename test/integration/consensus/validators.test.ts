@@ -213,7 +213,7 @@ describe('a validator with a damaged ledger', () => {
     for (const other of [third, ...network.homes.slice(3).flat()]) await start(other);
   });
 
-  test('twelve ledgers become two shared ones, and one refills the other', async () => {
+  test('twelve ledgers are reduced to two shared ledgers, and one can be rebuilt from the other', async () => {
     const homes = network.homes.flat();
     const keepers = () => homes.filter((home) => existsSync(join(home, 'ledger')));
     for (const home of homes) await stop(home);

@@ -121,7 +121,7 @@ result = [table.version(), len(table.file_uris()), len(day), day["oil_in_C"].sum
   });
 });
 
-test('the judge refunds an hour that is sold as another one, after an honest sale of the same dataset', { timeout: LONG_MS }, async () => {
+test('the judge refunds a sale that passes one hour off as another, even after an honest sale of the same dataset', { timeout: LONG_MS }, async () => {
   const net = await startTradeNetwork();
   onTestFinished(() => net.end());
   const { owner, buyer } = net;

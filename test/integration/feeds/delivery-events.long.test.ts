@@ -107,7 +107,7 @@ test('the next start sends the event of a delivery that is in the table already,
   await expect.poll(events, patiently).toMatchObject([inTable(1)]);
 });
 
-test('after a DELETE the health says stopped, and its remedy brings back every paid row', async () => {
+test("after a DELETE on the table, the health is 'stopped', and the suggested fix restores every paid row", async () => {
   await readInPython(table, 'result = deltalake.DeltaTable(path).delete("heat = 0")');
   const health = {
     state: 'stopped',

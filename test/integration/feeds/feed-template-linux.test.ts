@@ -86,12 +86,12 @@ test('after a restart, the link and the invitations both fit the fleet', async (
   expect((await maker.types('fleet', 'show', 'presses')).machines).toHaveLength(2);
 });
 
-test('warns of a change that misses the template', async () => {
+test('warns if a change means that the feed does not fit its template', async () => {
   const { warnings } = await plant.types('feed', 'change', 'press', '--between', 'Temperature=0..200');
   expect(warnings).toEqual([expect.stringContaining('does not fit the template "presses"')]);
 });
 
-test('at a terminal, the owner answers questions and sees what leaves before it agrees', async () => {
+test('at a terminal, the owner answers questions and sees what will be sent before agreeing', async () => {
   const { screen, code } = await atTerminal(
     [...add('asked'), '--accept-unsealed'],
     ['', '', 'press.state', 'press.count', '', 'yes', 'yes'],
@@ -101,7 +101,7 @@ test('at a terminal, the owner answers questions and sees what leaves before it 
   expect(code).toBe(0);
 });
 
-test('at a terminal, an invited customer corrects its typing errors, and nothing leaves after a no', async () => {
+test('at a terminal, an invited customer can correct typing errors, and nothing is sent if it declines', async () => {
   const template: Template = {
     ...presses,
     name: 'ovens',

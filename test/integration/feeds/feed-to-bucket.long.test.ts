@@ -17,7 +17,7 @@ const firstHour = Math.floor(Date.now() / 3_600_000) - 10;
 const startOf = (hour: number) => new Date((firstHour + hour) * 3_600_000);
 const patiently = { timeout: 300_000, interval: 1000 };
 
-test('each paid period is in the table once, or is named', { timeout: 1_800_000 }, async () => {
+test('each paid period is in the table exactly once, or is reported as missing', { timeout: 1_800_000 }, async () => {
   const [net, { bucket, stop }] = await Promise.all([startTradeNetwork(), startBucketServer('minio')]);
   onTestFinished(stop);
   onTestFinished(() => net.end());

@@ -104,7 +104,7 @@ test('status shows the same health as the source, the feed and the subscription'
   ]);
 });
 
-test('a running member takes a webhook, and shows only its host', async () => {
+test('a running member accepts a webhook, and shows only the host of its URL', async () => {
   const hook = await startWebhookServer();
   writeFileSync(join(net.folder, 'url'), hook.url);
   await owner.types('webhook', 'set', '--url-file', join(net.folder, 'url'));
@@ -208,7 +208,7 @@ test("a gateway's buffer puts three hours on sale, and nothing changes them once
   expect(await owner.types('view', 'feed', 'Mill', '--series', 'kw')).toMatchObject({ series: [{ greatest: 5 }] });
 });
 
-test('days off reach a subscriber without acceptance, and excuse no past period', async () => {
+test('new days off apply to a subscriber without its acceptance, but not to past periods', async () => {
   const [from, to] = [-48, 48].map((hour) => startOf(hour).toISOString().slice(0, 10));
   const { link, subscribers } = await owner.types('feed', 'change', 'Mill', '--days-off', `${from}..${to}`, '--zone', 'Europe/Berlin');
   expect(subscribers).toMatchObject([{ version: 2 }]);

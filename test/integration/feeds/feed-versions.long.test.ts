@@ -44,7 +44,7 @@ afterAll(async () => {
   await net.end();
 });
 
-test('a subscriber gets only the periods that meet its own version', async () => {
+test('a subscriber gets only the periods that meet the conditions of the listing version that it accepted', async () => {
   const table = join(net.folder, 'press.csv');
   await startOwner();
   const port = await freePortsInARow(1);
@@ -79,7 +79,7 @@ test('a subscriber gets only the periods that meet its own version', async () =>
   expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '0.5', obstacle: null, subscribers: [{ openOffers: 0 }] });
 });
 
-test('a restored owner adopts the newer version, and puts its unsent price on top', async () => {
+test('a restored owner adopts the newer listing version, and then applies its unsent price change', async () => {
   for (const name of ['owner', 'buyer']) await stop(name);
   const restored = await net.reopen('backup');
   for (const kept of await storedListings(restored))

@@ -77,7 +77,7 @@ afterAll(async () => {
   await net.end();
 });
 
-test('the commands plan, add and show a feed, and import a stretch', async () => {
+test('the commands plan, add and show a feed, and import a time range', async () => {
   const add = ['feed', 'add', name, '--source', 'plant', '--columns', 'm.heat=heat', 'm.load', '--unit', 'heat=°C', '--price', '0.1'];
   const rules = ['--between', 'heat=-5..100', '--check-on-delivery', '--grace', '0s', '--wait', '1d', '--keep-days', '2'];
   const plan = await types(...add, '--period', '1h', ...rules, '--dry-run');
@@ -148,7 +148,7 @@ test('a period takes corrected readings, which the backup lacks', async () => {
   await reach('waiting', 'outside', 'waiting', 'waiting', 'open');
 });
 
-test('a subscriber gets a silent series, and keeps its price after a new version', async () => {
+test('a subscriber gets a series that has no readings, and keeps its price after a new listing version', async () => {
   const path = join(net.folder, 'table.csv');
   const times = { fromMs: firstMs + HOUR_MS, untilMs: firstMs + 5 * HOUR_MS + DAY_MS };
   const terms = (await owner.call('feed.get', { name })).terms?.hash;
@@ -195,7 +195,7 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   expect(faults.filter((line) => !line.startsWith('The owner has changed this feed.'))).toEqual([]);
 });
 
-test('the retention ignores a clock that jumps until the owner confirms it, and then leaves nothing of a period', async () => {
+test("after a clock jump, retention waits for the owner's confirmation, and then deletes a period completely", async () => {
   await buyer.close();
   buyer = await openProgram(await net.reopen('buyer'), host);
   await owner.call('feed.pause', { name });

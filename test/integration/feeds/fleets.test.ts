@@ -101,7 +101,7 @@ test('a fleet takes over a subscription with its past deliveries', async () => {
   expect(await refusal('subscription', 'change', subscriptionId, '--into', at('other'))).toMatchObject({ code: 'SUBSCRIPTION_IN_FLEET' });
 });
 
-test('refuses another unit, a taken name, feed or table, and buys nothing', async () => {
+test('refuses a different unit, or a name, feed or table that is already in use, and buys nothing', async () => {
   await send('f', 0, 70);
   const add = (link: string, name: string) => refusal('fleet', 'add', 'presses', link, '--as', name, '--budget', '5');
   expect(await add(await addFeed('f', ...byHand('°F', '0..100')), 'SN-20')).toMatchObject({
@@ -166,7 +166,7 @@ test('refuses a version with weaker conditions', async () => {
   expect(await refusal('subscription', 'accept', subscriptionId, String(version))).toMatchObject({ code: 'FEED_DOES_NOT_FIT' });
 });
 
-test('a replaced feed goes on under its name, without the periods that were bought under weaker conditions', async () => {
+test('a machine keeps its name when its feed is replaced, but not the periods bought under weaker conditions', async () => {
   await send('d', 3, 500);
   const link = await addFeed('d', ...byHand('°C', '0..900'));
   const { subscriptionId } = await buyer.types('subscription', 'add', link, '--budget', '5', ...from, '--until', startOf(99).toISOString());
@@ -192,7 +192,7 @@ test('a replaced feed goes on under its name, without the periods that were boug
   expect(new Date(lastArrival) > startOf(9)).toBe(true);
 });
 
-test('views each machine with the periods that the table has of all its feeds', async () => {
+test("the view of a machine shows the table's periods from all feeds of that machine", async () => {
   const view = ['view', 'fleet', 'presses'];
   expect(await buyer.types(...view, '--series', 'heat')).toMatchObject({
     until: startOf(5).toISOString(),
@@ -229,7 +229,7 @@ test('writes a lost table again after a restart, and fills a new one', async () 
   await expect.poll(() => rowsOf('moved'), patiently).toEqual(rows);
 });
 
-test('dissolving gives a subscription its own table back, and the same fleet continues its table', async () => {
+test('dissolving a fleet gives a subscription its own table back, and recreating the fleet continues the fleet table', async () => {
   const rows = await rowsOf('moved');
   const { listingId } = await machine('=SN/18');
   await buyer.types('fleet', 'template', 'presses', '--out', at('again.json'));
@@ -263,7 +263,7 @@ test('adds a column to the same table, which a fleet from the new template conti
   await expect.poll(() => rowsInTable(at('moved')), patiently).toEqual([...before, added]);
 });
 
-test('says in the table, the page, the export and the view that a period has left a range that its feed does not promise', async () => {
+test('the table, page, export and view mark a period as out of range, even if its feed promises no range', async () => {
   const template = JSON.parse(readFileSync(at('presses.json'), 'utf8'));
   const columns = [{ ...template.columns[0], optional: true }];
   writeFileSync(at('ovens.json'), JSON.stringify({ ...template, format: 'vouchsafe-template-2', columns }));

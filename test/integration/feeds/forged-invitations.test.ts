@@ -59,7 +59,7 @@ afterAll(() => scene.end());
 
 let code: string;
 
-test("the owner cannot confirm a claim with another key than the buyer's signed one", async () => {
+test('the owner cannot confirm a request whose sealing key differs from the key that the buyer signed', async () => {
   const { shareId, key } = shareIn(fromPlant);
   ({ code } = await maker.types('share', 'accept', edited(fromEve, { shareId, key })));
   const request = await requestFor(shareIn(fromEve));
@@ -75,7 +75,7 @@ test("the owner cannot confirm the code of a partner whose invitation names a st
   expect(await plant.tries('share', 'confirm', 'Maker', '--code', code)).toMatchObject(unknownPartner);
 });
 
-test('the true invitation is not taken for a repetition of the false one', async () => {
+test('a genuine invitation is reported as conflicting with an accepted forged one, not treated as a repeat', async () => {
   const { error } = await maker.tries('share', 'accept', fromPlant);
   expect(error).toMatchObject({ code: 'INVITATION_EXISTS', what: expect.stringContaining('name different owners') });
 });
@@ -113,7 +113,7 @@ test("a stranger's data does not become the delivery of the plant's share", asyn
   expect(await maker.types('purchase', 'received')).toMatchObject([{ offerId }]);
 });
 
-test('received data keeps the owner who has signed it', async () => {
+test('received data stays attributed to the owner who signed it, despite forged chain events', async () => {
   await forgeEvents(scene, await offeredByPlant(offerId), ['Bought', offerId, shareIn(fromPlant).owner, 0], ['Ended', offerId, PAID]);
   expect((await maker.run('purchase', 'received')).output).not.toMatch(new RegExp(`Plant Ltd|${shareIn(fromPlant).owner}`));
 });

@@ -45,7 +45,7 @@ afterAll(() => scene.end());
 
 let labCode: string;
 
-test('a partner who has heard of a partner by name does not forget it for an older version', async () => {
+test('a partner still knows that another partner was confirmed by name when nodes serve an older listing version', async () => {
   const text = expect.stringContaining('the partners whom it confirms');
   expect(await maker.share(shareId)).toMatchObject({ readers: { level: 'partners', text } });
   ({ code: labCode } = await lab.types('share', 'accept', (await share('Lab')).file));
@@ -57,7 +57,7 @@ test('a partner who has heard of a partner by name does not forget it for an old
   expect(readers).toMatchObject({ level: 'vouched' });
 });
 
-test('a restored home does not say "only you and Maker" of a feed that had a later partner', async () => {
+test('a restored home says that other partners can read a feed if one was added after the backup', async () => {
   await plant.types('share', 'confirm', 'Lab', '--code', labCode);
   for (const description of ['Heat', 'Heat of the press']) await plant.types('feed', 'change', 'press', '--description', description);
   await restore();

@@ -77,7 +77,7 @@ test('a partner who edits the bounds out of its invitation is offered no earlier
   expect(offers.map(({ words }) => deliveryIn(words)?.from)).toEqual([Date.parse(secondHour)]);
 });
 
-test('the owner still counts an ended partner whose versions the storage nodes have refused', async () => {
+test('the owner still counts an ended partner as a reader if the storage nodes refused those listing versions', async () => {
   await plant.run('share', 'end', 'Lab');
   expect(await plant.share(labShareId)).toMatchObject({ state: 'ending' });
   showAsNewest(hiddenVersion);
@@ -87,7 +87,7 @@ test('the owner still counts an ended partner whose versions the storage nodes h
 });
 
 // This comes after Lab's end. A relabelled delivery would count as an open offer there, until the owner's program runs again.
-test('a delivery that the chain shows under another period does not count for it', async () => {
+test('a delivery does not count for a different period that forged chain events claim', async () => {
   const [offer] = await readChain(lab, (tables) => tables.offers({}).items);
   const { offerId, requestId, owner, buyer, datasetId, grantHash, answer, words, dueAt } = offer as IndexedOffer;
   const { delivery, ...rest } = JSON.parse(words);
@@ -128,7 +128,7 @@ async function forkNearLastVersion(): Promise<void> {
   }
 }
 
-test('a share can be ended after a merge has taken the last version of its listing', async () => {
+test('a share can be ended even after a merge has used the last allowed version number of its listing', async () => {
   await forkNearLastVersion();
   await plant.run('share', 'save', 'Maker', '--out', scene.at('again'));
   expect(await plant.tries('share', 'end', makerShareId)).toMatchObject({ state: 'ended' });

@@ -213,7 +213,7 @@ describe('a sealed share', () => {
     await maker.stop();
   });
 
-  test("comes back with the partner's phrase, and goes on when it accepts the file again", async () => {
+  test("is restored from the partner's recovery phrase, and continues when the partner accepts the invitation again", async () => {
     const received = async () => (await maker.types('purchase', 'received')).map(({ offerId }: { offerId: string }) => offerId).sort();
     const before = await received();
     maker = await scene.withPhraseOf(maker, 'maker-again');
@@ -227,7 +227,7 @@ describe('a sealed share', () => {
     await expect.poll(() => valuesIn('mill-again.csv'), soon).toEqual([...threeHours, '23,3']);
   });
 
-  test("comes back with the owner's phrase, delivers after a confirmation, and its data can be used again", async () => {
+  test("is restored from the owner's recovery phrase, delivers after a confirmation, and its data is usable again", async () => {
     const { datasetId, file } = await draft(owner);
     const invited = await invite(owner, datasetId, 'Late', '--original');
     await owner.stop();

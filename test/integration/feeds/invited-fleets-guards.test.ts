@@ -118,14 +118,14 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-test('a letter that does not open is only a second use', async () => {
+test('a mailbox letter that cannot be decrypted counts as a second use of the invitation, and blocks nothing', async () => {
   const { bound } = await customer('Acme');
   await inHome(eve, (home) => sendLetter(home, 0, mailboxOf(fleetIn('Acme')), new Uint8Array()));
   await inHome(eve, (home) => sendLetter(home, 1, mailboxOf(fleetIn('Acme')), Uint8Array.of(1, ...new Uint8Array(99))));
   expect(await customer('Acme')).toMatchObject({ state: 'bound', bound, secondUses: { length: 2 }, obstacle: null });
 });
 
-test("the maker reads no more false listings than the customer's limit", async () => {
+test("the maker looks up no more fake listings than the customer's machine limit allows", async () => {
   await inHome(eve, async (home) => {
     const hex = (length: number) => toHex(home.random.bytes(length));
     const machines = Array.from({ length: 100 }, (_, place): OfferedMachine => {
@@ -139,7 +139,7 @@ test("the maker reads no more false listings than the customer's limit", async (
   expect(['cannot be read', 'limit'].map((words) => refusals.filter((refusal) => refusal.includes(words)).length)).toEqual([1, 99]);
 });
 
-test('a known maker needs its code again under another name', async () => {
+test('a customer must enter the code again if a known maker invites under another name', async () => {
   const { from } = readFleetInvitation(readFileSync(fileOf('Acme'), 'utf8'));
   for (const [name, sender] of Object.entries({ Other: 'Another maker', Marked: `${from} ✔` })) {
     await invite(name, '--sender', sender);
@@ -147,7 +147,7 @@ test('a known maker needs its code again under another name', async () => {
   }
 });
 
-test('a gateway that was a second use continues with the signed file', async () => {
+test('a gateway that was refused as a second use of an invitation continues once its member signs the file', async () => {
   const passphrase = 'the passphrase of a gateway';
   const gateway = scene.personAt('gateway', passphrase);
   writeFileSync(scene.at('passphrase'), passphrase);
@@ -163,7 +163,7 @@ test('a gateway that was a second use continues with the signed file', async () 
   expect((await customer('Eve')).secondUses).toEqual(secondUses.filter((other: string) => other !== address));
 });
 
-test('the machines of a withdrawn file do not use up the limit of the next one', async () => {
+test('machines from a withdrawn invitation do not count towards the limit of the next invitation', async () => {
   await supply('stolen');
   expect((await customer('Acme')).machines).toMatchObject([{ state: 'running' }]);
   await invite('Acme', '--again');
@@ -174,7 +174,7 @@ test('the machines of a withdrawn file do not use up the limit of the next one',
   ]);
 });
 
-test('a skipped pause stays skipped if the machine is supplied again with its past', async () => {
+test('the hours of a pause stay skipped if the machine is supplied again with --past', async () => {
   const { supplyId } = await supply('press');
   await acme.types('fleet', 'supplied', 'pause', supplyId, 'press');
   await acme.types('fleet', 'supplied', 'resume', supplyId, 'press');
@@ -187,7 +187,7 @@ test('a skipped pause stays skipped if the machine is supplied again with its pa
   expect(after).toEqual(before);
 });
 
-test('the plan says that past hours include a pause during which the machine has ended', async () => {
+test('the plan for --past warns that it includes a pause during which the machine was ended', async () => {
   const { supplyId } = await supply('press');
   for (const step of ['pause', 'end']) await acme.types('fleet', 'supplied', step, supplyId, 'press');
   const warning = expect.stringContaining('ended during that pause');
@@ -210,7 +210,7 @@ test('a machine joins once, although the maker crashes after each step', async (
   expect(await sharesOfMaker(listingId)).toMatchObject([{ askedWith: own[0]?.subscriptionId }]);
 });
 
-test('a withdrawal ends a machine whose joining was interrupted', async () => {
+test('withdrawing an invitation ends a machine that had only partly joined', async () => {
   await invite('Halfway');
   const [{ listingId }] = (await supplyAs('Halfway', 'mill')).machines;
   await crashMaker('invitation-', 'customer-');
@@ -219,7 +219,7 @@ test('a withdrawal ends a machine whose joining was interrupted', async () => {
   expect(await sharesOfMaker(listingId)).toEqual([]);
 });
 
-test('a machine that is removed after an interrupted joining stays out', async () => {
+test('a machine that is removed after it partly joined stays out of the fleet', async () => {
   await invite('Removed');
   await supplyAs('Removed', 'saw');
   await crashMaker('fleet-', '');
@@ -228,7 +228,7 @@ test('a machine that is removed after an interrupted joining stays out', async (
   expect(await isInFleet('Removed/saw')).toBe(false);
 });
 
-test('a machine that is removed after a withdrawal stays out with the next file', async () => {
+test('a machine that is removed after its invitation was withdrawn stays removed under the next invitation', async () => {
   await invite('Again');
   await supplyAs('Again', 'drill');
   await customer('Again');
@@ -238,7 +238,7 @@ test('a machine that is removed after a withdrawal stays out with the next file'
   expect((await customer('Again')).machines).toMatchObject([{ state: 'removed' }]);
 });
 
-test('old letters bring back no ended machine, no earlier limit and no withdrawn invitation', async () => {
+test('replayed mailbox letters do not restore an ended machine, an earlier limit or a withdrawn invitation', async () => {
   await invite('Replay');
   const { supplyId } = await supplyAs('Replay', 'oven');
   expect((await customer('Replay')).machines).toMatchObject([{ state: 'running' }]);
@@ -276,7 +276,7 @@ test('old letters bring back no ended machine, no earlier limit and no withdrawn
   expect(atStorageNodes('SELECT id FROM mailbox WHERE id = ? AND closed_serial > 0', mailboxId(opener, key))).toHaveLength(3);
 });
 
-test("a listing that the operator has forged in the customer's name joins no machine", async () => {
+test("a listing that the operator forged in the customer's name adds no machine to the fleet", async () => {
   await invite('Forged');
   const [{ listingId }] = (await supplyAs('Forged', 'kiln')).machines;
   const stored = await inHome(acme, (home) => requireListing(home, listingId));
@@ -294,7 +294,7 @@ test("a listing that the operator has forged in the customer's name joins no mac
   expect((await customer('Forged')).machines).toMatchObject([{ state: 'running' }]);
 });
 
-test("a request that the operator has forged in the maker's name gets no reading, although the share is confirmed in advance", async () => {
+test("a request that the operator forged in the maker's name gets no readings, even from a pre-confirmed share", async () => {
   await invite('Chain');
   const [{ listingId }] = (await supplyAs('Chain', 'pump', '--past')).machines;
   await customer('Chain');

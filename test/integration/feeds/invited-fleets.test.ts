@@ -82,7 +82,7 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-test('a list gives each customer a file, and repeating it changes none', async () => {
+test('inviting a list of customers writes one invitation each, and repeating the command changes no file', async () => {
   writeFileSync(scene.at('presses.json'), templateText(template));
   writeFileSync(scene.at('customers.csv'), 'name\nAcme\nBirch\n../a:b\n../A?b\n');
   await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
@@ -94,7 +94,7 @@ test('a list gives each customer a file, and repeating it changes none', async (
   expect(readFileSync(fileOf('Acme'), 'utf8')).toBe(file);
 });
 
-test('a newcomer compares one code, and its machines join in °C with their overheated hour', async () => {
+test("a newcomer enters the maker's code once, and its machines deliver in °C, including an overheated hour", async () => {
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject(failure('INVITATION_CODE_NEEDED'));
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'), '--code', '1234')).toMatchObject(failure('INVITATION_CODE_DIFFERS'));
   expect(existsSync(acme.home)).toBe(false);
@@ -121,7 +121,7 @@ test('a newcomer compares one code, and its machines join in °C with their over
   await expect.poll(rows, patiently).toEqual(['Acme/press1 0 20 2 - met', 'Acme/press1 1 150 2 - outside', 'Acme/press2 0 100 3 - met']);
 });
 
-test("a member's gateway supplies its own press1, without the optional sensor", async () => {
+test("a member's gateway supplies another machine named press1, which lacks the optional sensor", async () => {
   writeFileSync(scene.at('passphrase'), 'the passphrase of a gateway');
   await birch.types(
     'delegate',
@@ -146,13 +146,13 @@ test("a member's gateway supplies its own press1, without the optional sensor", 
   expect(await customer('Birch')).toMatchObject({ bound: address, machines: [{ state: 'running', declined: ['oil'] }] });
 });
 
-test('a second use is shown to both sides, and joins nothing', async () => {
+test('a second use of an invitation is shown to the maker and the customer, and adds no machine', async () => {
   expect(await birch.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject({ state: 'taken' });
   expect(await customer('Acme')).toMatchObject({ state: 'bound', secondUses: [expect.any(String)], machines: [{}, {}] });
   expect(await supplied(acme)).toMatchObject({ state: 'bound', hasSecondUse: true });
 });
 
-test('a new column leaves only where the customer agrees', async () => {
+test('a new column is sent only by customers who agree to it', async () => {
   await maker.types('fleet', 'change', 'presses', '--add-column', 'speed');
   expect((await customer('Birch')).machines).toMatchObject([{ unanswered: ['speed'] }]);
   expect((await supplied(gateway)).machines).toMatchObject([{ unanswered: ['speed'] }]);
@@ -163,7 +163,7 @@ test('a new column leaves only where the customer agrees', async () => {
   expect((await customer('Birch')).machines).toMatchObject([{ declined: ['oil', 'speed'], unanswered: [] }]);
 });
 
-test('a pause and an end reach the maker, and a machine that is supplied again continues', async () => {
+test('the maker sees that a machine is paused or ended, and an ended machine continues when it is supplied again', async () => {
   await acme.types('fleet', 'supplied', 'pause', 'presses', 'press1');
   await acme.types('fleet', 'supplied', 'end', 'presses', 'press2');
   expect((await customer('Acme')).machines).toMatchObject([{ state: 'paused' }, { state: 'ended' }]);
@@ -191,7 +191,7 @@ test('one step confirms all machines of a restored home', async () => {
   ]);
 });
 
-test("a withdrawal ends the customer's shares, and a new file continues its machines", async () => {
+test("withdrawing an invitation ends the customer's shares, and a new invitation continues its machines", async () => {
   expect(await maker.types('fleet', 'withdraw', 'presses', 'acme')).toMatchObject({ state: 'withdrawn' });
   expect(await supplied(acme)).toMatchObject({ state: 'withdrawn', machines: [{ state: 'ended' }, { state: 'ended' }] });
   expect(await acme.types('feed', 'list')).toMatchObject(Array(3).fill({ state: 'ended' }));

@@ -132,7 +132,7 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
   }
 });
 
-test('after a confirmation by name, all sides of the feed read that the authorities vouch, until the code follows', async () => {
+test('if a partner is confirmed by name, all sides see that this relies on the authorities until its code is entered', async () => {
   const port = await freePortsInARow(1);
   source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   for (const hour of [0, 1]) await send(hour);
@@ -159,7 +159,7 @@ test('after a confirmation by name, all sides of the feed read that the authorit
   expect(await plant.tries(...promise)).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
 });
 
-test('a replaced enrolment and the keys of an ended partner open no later period, and the judge pays for it unseen', async () => {
+test("a replaced enrolment key or an ended partner's keys decrypt no later period, and the judge pays without a check", async () => {
   await plant.types('share', 'end', 'Lab');
   const earlier = await offersOf(feedId);
   const partner = earlier.find(({ buyer }) => buyer !== labKeys.account.address)?.buyer as Hex;

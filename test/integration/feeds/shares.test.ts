@@ -114,7 +114,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   expect(await eve.types('request', 'offers', requestId)).toEqual([]);
 });
 
-test('both sides know each other by name, and the holder of the forwarded invitation hears that it gets nothing', async () => {
+test("both sides see each other's names, and the holder of a forwarded invitation is told that it gets no data", async () => {
   const { partner } = await plant.share(part.shareId);
   const people: { name: string | null }[] = await plant.types('people', 'list');
   expect(people.filter(({ name }) => name !== null)).toMatchObject([{ address: partner, name: 'Maker' }]);
@@ -132,7 +132,7 @@ test('both sides know each other by name, and the holder of the forwarded invita
   expect(await eve.types('catalogue', 'orders')).toMatchObject([{ reason: expect.stringContaining('somebody else') }]);
 });
 
-test('a partner gets only the whole periods within its bounds, even if it edits them', async () => {
+test('a partner gets only whole periods within the shared time range, even if it edits the range in the invitation', async () => {
   const port = await freePortsInARow(1);
   source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   await send(0, 1, 2);
@@ -189,7 +189,7 @@ test('a named partner signs for its delegate, and nobody else can use or replace
   expect(await eve.share(forLab.shareId)).toMatchObject({ delivery: { state: 'blocked', cause: 'other-partner' } });
 });
 
-test('a price needs consent, whatever the file says', async () => {
+test("a share with a price needs the partner's consent, even if the invitation was edited to say it is free", async () => {
   priced = await share(datasetId, 'Priced', '--price', '2', '--original', '--accept-unsealed');
   expect(await lab.tries('share', 'accept', edited(priced.file, { price: '0' }))).toMatchObject({
     state: 'needs-consent',
@@ -202,7 +202,7 @@ test('a price needs consent, whatever the file says', async () => {
   await expect.poll(() => plant.share(priced.shareId), patiently).toMatchObject({ delivery: { state: 'waiting', cause: 'partner' } });
 });
 
-test('ending takes the open offers back, tells the partner, and leaves other partners alone', async () => {
+test('ending a share takes back its open offers, notifies the partner, and does not affect other partners', async () => {
   await plant.stop();
   await saveBackup(await openForBackup(plant.home, lock), scene.at('backup'), lock.passphrase, { cost: lock.cost });
   expect(await plant.types('share', 'end', 'Priced')).toMatchObject({ state: 'ended', delivered: 0, openOffers: 0 });
@@ -229,7 +229,7 @@ test('a restored backup delivers nothing until the owner confirms again, and rev
   await gateway.stop();
 });
 
-test('after a refusal, an unlisted listing keeps its buyers, and new pseudonyms need approval', async () => {
+test('after the owner refuses a buyer, an unlisted listing keeps its other buyers, and new pseudonyms need approval', async () => {
   await plant.stop();
   const { link, listingId } = await plant.types('catalogue', 'add', datasetId, '--price', '0', '--unlisted');
   const order = (person: Person, ...options: string[]) => person.types('catalogue', 'buy', link, '--wait', '0', ...options);
@@ -246,7 +246,7 @@ test('after a refusal, an unlisted listing keeps its buyers, and new pseudonyms 
   });
 });
 
-test('a feed that others can buy gets a twin for partners', async () => {
+test('sharing a feed that is on sale creates a separate feed for partners', async () => {
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
   expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
     admits: 'link',
@@ -258,7 +258,7 @@ test('a feed that others can buy gets a twin for partners', async () => {
   expect(await lab.tries('share', 'accept', second.file, '--price', '3')).toMatchObject({ state: 'needs-consent' });
 });
 
-test('a share of means does not reuse a feed of maxima', async () => {
+test('a share of mean values does not reuse a feed of maximum values', async () => {
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
@@ -309,7 +309,7 @@ test('an owner who was approved without coins gets the allowance, and shares for
   await workshop.stop();
 });
 
-test('both sides see that the owner has passed its allowance on, and the advice works', async () => {
+test('both sides see that the owner has transferred its coin allowance away, and the suggested fix works', async () => {
   const participant = await openParticipant({ home: workshop.home, lock });
   const { account } = participant.keysOf(0);
   const to = participant.keysOf(1).account.address;
@@ -333,7 +333,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   await workshop.stop();
 });
 
-test('a narrower share names the earlier one, and deleting the dataset ends both without the storage nodes', async () => {
+test('a narrower share warns about the earlier share, and deleting the dataset ends both while storage nodes are down', async () => {
   const { shareId } = await share(datasetId, 'Twice');
   const narrower = ['--with', 'Twice', '--out', scene.at('narrower'), '--until', '2026-01-01T00:05Z'];
   expect((await plant.run('share', 'add', datasetId, ...narrower)).errors).toContain(`share end ${shareId}`);

@@ -94,7 +94,7 @@ test('a subscriber keeps its price and conditions, and sees the new version, cov
   expect((await attempt(buyer, 'show', id)).output).toContain(`subscription accept ${id} 2 --price 1 --terms 0x`);
 });
 
-test('accepting needs the price and the terms, keeps what was spent, and binds an older backup', async () => {
+test('accepting a new version needs its price and terms, keeps the amount spent, and also applies to an older backup', async () => {
   const backup = memberNamed('backup');
   cpSync(buyer.home, backup.home, { recursive: true });
   terms = (await buyer.types('subscription', 'show', id)).newVersion.terms;
@@ -106,7 +106,7 @@ test('accepting needs the price and the terms, keeps what was spent, and binds a
   await runUntil(backup, 1, { version: 2, paid: 3, spent: '2', notInTable: 0 });
 });
 
-test('an export cuts inside periods, names what it lacks, and leaves the table alone', async () => {
+test('an export can start and end inside a period, reports missing periods, and does not change the table', async () => {
   const into = join(net.folder, 'press');
   const file = join(net.folder, 'stretch.csv');
   expect(await buyer.types('subscription', 'export', id, file, '--from', at(0.5), '--until', at(2.5))).toMatchObject({
@@ -136,7 +136,7 @@ test('a restore from the phrase continues the subscription with its version and 
   await second.types('subscription', 'stop', id);
 });
 
-test('after a restore, neither the member nor a new delegate pays unasked for the periods of a lost delegate', async () => {
+test('after a restore, the member and a new delegate ask before paying again for periods that a lost delegate bought', async () => {
   const lost = memberNamed('lost');
   const adding = ['add', link, '--terms', terms, '--budget', '3', '--from', at(4), '--until', at(100)];
   await lost.types('subscription', ...adding);

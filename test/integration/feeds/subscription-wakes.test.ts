@@ -82,7 +82,7 @@ test('a delivery wakes only its own subscription', async () => {
   expect(faults).toEqual([]);
 });
 
-test('a brief list has the same states of the periods', async () => {
+test('the brief list of subscriptions shows the same period states as the full list', async () => {
   const states = async (brief: boolean) =>
     (await buyer.call('subscription.list', { brief })).map(({ recent }) =>
       recent.slice(0, 3).map(({ startMs, state }) => [startMs, state]),
@@ -90,7 +90,7 @@ test('a brief list has the same states of the periods', async () => {
   expect(await states(true)).toEqual(await states(false));
 });
 
-test('a new budget and a stop on another computer reach the subscriptions that they concern', async () => {
+test('a budget change and a stop on another computer wake only the affected subscriptions', async () => {
   const second = await open(await net.reopen('second'));
   await second.call('subscription.change', { subscriptionId: ids.oven, budget: String(2n * COIN) });
   await second.call('subscription.stop', { subscriptionId: ids.shared });
@@ -100,7 +100,7 @@ test('a new budget and a stop on another computer reach the subscriptions that t
   expect(await shown(ids.shared)).toMatchObject({ state: 'stopped' });
 });
 
-test.each(['owner', 'buyer'] as const)('the revocation of the %s wakes all', async (name) => {
+test.each(['owner', 'buyer'] as const)('revoking the %s wakes all subscriptions', async (name) => {
   await net.withOperator((operator) => operator.decide(net[name].applied.applicationId as Hex, 'revoke', 'unpaid'));
   expect(await woken()).toEqual(Object.keys(ids));
   expect(await shown(ids.press)).toMatchObject({ state: 'ended' });

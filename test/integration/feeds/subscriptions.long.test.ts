@@ -171,7 +171,7 @@ test('two computers with one phrase pay each period once, and stop at the budget
   await close('second');
 });
 
-test('a higher budget buys the rest, and a deleted table is written again', async () => {
+test('raising the budget buys the remaining periods, and a deleted table is written again', async () => {
   rmSync(table('buyer'));
   await home('buyer').call('subscription.change', { subscriptionId, budget: String(100n * PRICE) });
   await expect.poll(() => shown('buyer'), patiently).toMatchObject({ state: 'running', paid: 3 });
@@ -196,7 +196,7 @@ test('a false delivery costs nothing, and pauses the subscription until the buye
   expect(notices.filter(({ about }) => about.kind !== 'subscription')).toEqual([]);
 });
 
-test('a buyer who was away for two months asks again', async () => {
+test('a buyer who was offline for two months publishes a new request', async () => {
   await close('buyer', 'owner');
   shiftDate(60 * DAY_MS);
   await net.wait((60 * DAY_MS) / 1000);

@@ -166,7 +166,7 @@ test.each(['minio', 'weed'] as const)('needs no more requests for a large table 
   expect(await checkTable(target)).toMatchObject({ damaged: [lost] });
 });
 
-test('keeps the other periods of a file that shares one with a lost file', async () => {
+test("keeps a file's other periods if one of its periods also had rows in a lost file", async () => {
   const target = inFolder('split');
   await fill(target, 5);
   const split = `import pyarrow.parquet
@@ -211,7 +211,7 @@ test('a reader finds each row once while the writer is killed in its compactions
   expect(await reading).toBe(hours);
 });
 
-test('refuses wrong keys, a missing bucket, other data, and a service that ignores conditions or is away', async () => {
+test('refuses wrong keys, a missing bucket, foreign data, and a service that is down or ignores conditional writes', async () => {
   const choose = (target: GrowingTarget) => chooseTable(target, null);
   await expect(choose(inBucket('new', { secretAccessKey: 'wrong' }))).rejects.toThrow(/^(?!.*of-a-test).*HTTP 403/);
   await expect(choose({ ...inBucket('new'), path: 's3://absent/new' })).rejects.toThrow('NoSuchBucket');

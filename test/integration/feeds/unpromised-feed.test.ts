@@ -60,7 +60,7 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-test('each name gets a feed of its own, without public conditions', async () => {
+test('each feed name creates a separate feed, without public conditions', async () => {
   const host = { notify: () => undefined, log: () => undefined, logHealth: () => undefined, translate: english };
   const program = await openProgram(await openParticipant({ home: plant.home, lock }), host);
   try {
@@ -81,7 +81,7 @@ test('each name gets a feed of its own, without public conditions', async () => 
   }
 });
 
-test('the hot hour leaves at once, and the incomplete one waits, also under a version with one more column', async () => {
+test('an overheated hour is sent at once and an incomplete hour waits, even after a column is added', async () => {
   await plant.types('feed', 'change', 'press1', '--grace', '1s', '--wait', '0');
   await plant.start();
   const waiting = { state: 'open', reason: expect.stringContaining(`waits for them until ${at(8).slice(0, 16)}`) };
@@ -104,7 +104,7 @@ test('the hot hour leaves at once, and the incomplete one waits, also under a ve
   await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1 });
 });
 
-test('late readings join the waiting hour, and an absent column gets its series', async () => {
+test('late readings are added to the waiting hour, and an empty column can be given a series', async () => {
   await plant.types('feed', 'change', 'press1', '--add-columns', 'press.force=Force', '--unit', 'Force=kN');
   await send(1, 86);
   await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1, '30,1,6.8948': 60 });
@@ -112,7 +112,7 @@ test('late readings join the waiting hour, and an absent column gets its series'
   expect(await maker.types('subscription', 'list')).toMatchObject([{ warnings: [] }]);
 });
 
-test('a skipped hour stays at home after a restart, and one that still lacks readings leaves after its wait', async () => {
+test('a skipped hour is not sent after a restart, and an incomplete hour is sent once its wait ends', async () => {
   await plant.types('feed', 'pause', 'press1');
   await send(4, 50, 5);
   const current = Math.floor(Date.now() / 1000 / HOUR_SECONDS) - firstHour;

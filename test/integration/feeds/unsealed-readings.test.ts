@@ -79,7 +79,7 @@ test('no step uploads the readings of an ended sealed share before the owner agr
   await expectRefusal('press.csv', [...change, '--preview', 'rows']);
 });
 
-test('a watched folder waits for the owner', async () => {
+test("a watched folder waits for the owner's consent before it uploads readings of a sealed share", async () => {
   const datasetId = await importNew('oven.csv', '--save-preset', 'Oven');
   await plant.types(...sharing(datasetId));
   await plant.types('dataset', 'remove', datasetId);
@@ -97,7 +97,7 @@ test('a watched folder waits for the owner', async () => {
   expect(await stateOf(waiting)).toBe('ready');
 });
 
-test('the series of a sealed share need the same agreement in a feed, a share and a dataset', async () => {
+test('reusing the series of a sealed share needs the same consent for a feed, a share and a dataset', async () => {
   const port = await freePortsInARow(1);
   const { token } = await plant.types('source', 'add', 'kiln', `influx://127.0.0.1:${port}`);
   const lines = [0, 1, 2, 3].map((hour) => `kiln heat=${hour},gas=${hour} ${Date.parse(timeOf(hour)) / 1000}`);

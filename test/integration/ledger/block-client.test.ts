@@ -65,7 +65,7 @@ describe.each([
   ['new', current],
   ['released', released],
 ])('with the %s methods', (_, client) => {
-  test('the head is sent unless it is known', async () => {
+  test('the head block is sent unless the client already has it', async () => {
     expect(await client.head(validator.genesisHash)).toEqual(await certifiedAt(11));
     expect(await client.head((await blockAt(11)).hash)).toBe('known');
   });
@@ -108,7 +108,7 @@ test.each([
   expect(await response.json()).toMatchObject({ result: { blocks: { length: 3 } } });
 });
 
-test('a malformed result is false, but a refusal is not', async () => {
+test('a malformed result counts as a false answer, but a refusal does not', async () => {
   const batch = await provider.send('vouchsafe_blocks', [1]);
   for (const result of ['text', batch, { ...batch, blocks: [] }, { ...batch, blocks: [{ block: '0xzz', receipts: '0x' }] }]) {
     const client = clientWith(() => ({ result }));

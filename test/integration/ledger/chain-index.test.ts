@@ -250,7 +250,7 @@ describe('after any history', () => {
 });
 
 describe('catching up', () => {
-  test('costs one call for no block, two for one block, and nothing more for many readers', async () => {
+  test('makes one call if there is no new block, two for one block, and no extra calls for many readers', async () => {
     const index = open();
     await sell(1);
     await index.catchUp();
@@ -264,7 +264,7 @@ describe('catching up', () => {
     expect(await callsOf(() => idsIn(open()))).toHaveLength(1);
   });
 
-  test('tells what the new blocks concern', async () => {
+  test('reports what the new blocks affect', async () => {
     const index = open();
     const notified = [] as ChainChanges[];
     index.onChange((changes) => notified.push(changes));
@@ -284,7 +284,7 @@ describe('catching up', () => {
     ]);
   });
 
-  test('lets a reading see the own transaction, and refuses a node that lacks it', async () => {
+  test("lets a read see the member's own transaction, and refuses a node that lacks it", async () => {
     const index = open();
     await index.reading(async () => {
       expect(await idsIn(index)).toEqual([]);
@@ -363,7 +363,7 @@ describe('lookups', () => {
     expect(entry?.fields).toEqual({ requestId, buyer: getAddress(buyer), requirementHash: '5', terms, words });
   });
 
-  test('write nothing to the file, so it cannot show whose home it is', async () => {
+  test('write nothing to the index file, so the file does not reveal which member uses it', async () => {
     await sell(1);
     const index = open();
     await index.catchUp();
@@ -434,7 +434,7 @@ describe('the index is built again', () => {
 });
 
 describe('a node', () => {
-  test('that is away leaves old answers to the readers that accept them', async () => {
+  test('that is offline makes the index serve stored data to readers that accept old data', async () => {
     const requestId = await chain.publish(1, 1);
     const first = open();
     await first.catchUp();

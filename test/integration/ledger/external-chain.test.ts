@@ -79,7 +79,7 @@ test.concurrent('raises a fee that fell below the base fee, pays once and leaves
   expect(await documents.list('outbox-')).toEqual([]);
 });
 
-test.concurrent('recognizes an earlier version that is recorded after a crash in the replacement', async (context) => {
+test.concurrent('recognizes that the original transaction was recorded after a crash during its replacement', async (context) => {
   const { outbox, account, pooled, setBaseFee, mine, paid, documents } = await scene(context);
   const step = outbox().perform('pay', account, payment());
   const first = await pooled();
@@ -121,7 +121,7 @@ test.concurrent("raises the fee of an operator's transaction with a single gas p
   expect([(await step).status, await paid()]).toEqual([1, 5n]);
 });
 
-test.concurrent("signs a batch of proofs at 50 gwei, names the limit that a dearer one needs, and offers the node's tip", async (context) => {
+test.concurrent("signs a batch of proofs at 50 gwei, reports the limit that a costlier batch needs, and uses the node's tip", async (context) => {
   const { sender, control, account, setBaseFee, mine } = await scene(context);
   const prepare = () => sender.prepare(payment(), account.privateKey, 0);
   // PUSH3 MLOAD: expanding the memory costs about 5 million gas.
@@ -140,7 +140,7 @@ test.concurrent("signs a batch of proofs at 50 gwei, names the limit that a dear
   expect(Transaction.from((await prepare()).raw).maxPriorityFeePerGas).toBe(tip);
 });
 
-test.concurrent('two homes with one phrase take turns', async (context) => {
+test.concurrent('two homes with the same recovery phrase send their transactions one after the other', async (context) => {
   const { outbox, sender, account, pooled, mine, paid, control, provider } = await scene(context);
   const first = outbox().perform('pay', account, payment());
   await pooled();
@@ -190,7 +190,7 @@ test.concurrent('takes the receipt from the block if the node has dropped its in
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent('recognizes a dearer version that a restored home does not know', async (context) => {
+test.concurrent('recognizes a higher-fee replacement transaction that a restored home does not know', async (context) => {
   const { sender, account, setBaseFee, control, mine } = await scene(context);
   const restored = await sender.prepare(payment(), account.privateKey, 0);
   await setBaseFee(gwei(100));

@@ -78,7 +78,7 @@ test('the first node is cut off from the other validators', async () => {
   await expectWorking((await startRoles(story)).buyer);
 });
 
-test('all validators are released ones, and the member knows that the state is unproved', async () => {
+test('if all validators run an older release, the member knows that the state is not proved', async () => {
   await story.forgetAnchors();
   story.setCheckpoint(undefined);
   story.setLies(releasedValidator);

@@ -24,7 +24,7 @@ afterAll(() => story.end());
 
 describe.each(Object.keys(lieCases))('%s', (name) => {
   test('with one honest node, the work finishes', () => tryWithOneHonestNode(story, name));
-  test('with none, nothing is released, deleted or paid twice', () => tryWithNoHonestNode(story, name));
+  test('with no honest node, nothing is released, deleted or paid twice', () => tryWithNoHonestNode(story, name));
 });
 
 test.each<[string, () => Promise<never>]>([
@@ -64,7 +64,7 @@ test('all three roles stop if the validators of their anchor have certified two 
   expect(new Set(Object.values(await outcomesOf(work)))).toEqual(new Set(['CHAIN_FORKED']));
 });
 
-test('removed keys cannot stop roles that have seen the next epoch', async () => {
+test('the keys of removed validators cannot stop programs that have seen the next epoch', async () => {
   const { work } = await startRoles(story);
   expect(await outcomesOf(work)).toEqual(truth);
   story.setLies(await falseChain(story, certified), honest);

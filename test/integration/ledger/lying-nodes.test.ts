@@ -21,7 +21,7 @@ beforeEach(() => story.restoreHomes());
 afterEach(() => story.stopPrograms());
 afterAll(() => story.end());
 
-test('with one honest node, the work finishes, and all three roles name the liar', async () => {
+test('with one honest node, the work finishes, and all three roles report the lying node', async () => {
   await tryWithOneHonestNode(story, 'a changed event');
   for (const log of Object.values(story.logs)) expect(log.join()).toContain(story.nodes[0].url);
 });

@@ -68,7 +68,7 @@ test('refuses a proof that lacks any node, or has other code, another root or a 
   }
 });
 
-test('leaves a node that reports its height at once, but delays its proofs', async (context) => {
+test('switches away from a node that reports its height at once, but delays its proofs', async (context) => {
   const { first, second, connect } = await stateScene(context);
   first.lie = changing(METHOD, (proof) => delay(4_500, proof, { ref: false }));
   const provider = connect();
@@ -95,7 +95,7 @@ test("runs a call at the client's time, but never before the block", async (cont
   expect(await shifted(-604_800).call({ to })).toBe(word(seconds));
 });
 
-test('keeps proofs whole while blocks arrive', async (context) => {
+test('proofs stay consistent while new blocks arrive', async (context) => {
   const { connect, deploy, send } = await stateScene(context);
   const to = await deploy('returnsSlot');
   const provider = connect();
@@ -128,7 +128,7 @@ test('before a checkpoint, falls back with a warning only while no node gives a 
   expect(await provider.follower.status()).toMatchObject({ hasUnprovedState: false });
 });
 
-test('reads from a released validator although another node offers false proofs', async (context) => {
+test('reads from a validator of an older release although another node offers false proofs', async (context) => {
   const { first, second, connect } = await stateScene(context);
   first.lie = together(
     changing<Proof>(METHOD, (proof) => ({ ...proof, nodes: [] })),
@@ -138,7 +138,7 @@ test('reads from a released validator although another node offers false proofs'
   expect(await connect({ hasCheckpoint: false }).getBalance(stranger)).toBe(0n);
 });
 
-test('skips a released validator that lags behind the anchor', async (context) => {
+test('skips a validator of an older release that is behind the last verified block', async (context) => {
   const { first, second, connect, send, deploy } = await stateScene(context);
   await send({ to: stranger, value: 1 });
   first.lie = together(

@@ -165,7 +165,7 @@ describe('a long first build', () => {
   test.each<[string, Lie]>([
     ['is down', () => down],
     ['alters it', changingBlocks((block) => ({ ...block, transactions: block.transactions.map((raw) => raw.with(20, 77)) }))],
-  ])('shows no event without its skipped transaction, if the node %s', async (_, lie) => {
+  ])('fails instead of showing an event whose transaction was not fetched, if the node %s', async (_, lie) => {
     const { index, events } = opened();
     await index.catchUp();
     node.lie = lie;
@@ -190,7 +190,7 @@ describe('a long first build', () => {
     expect(await index.reading(events, { orOld: true })).toMatchObject([published, offered].map(({ address: _, ...place }) => place));
   });
 
-  test('goes on without transactions after an interruption', async () => {
+  test('resumes an interrupted build without downloading transactions', async () => {
     node.lie = (call, ask) => (call.method === 'vouchsafe_receipts' && call.params[0] !== 1 ? down : ask(call));
     await expect(indexedEvents()).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
     node.lie = (call, ask) => (call.method === 'vouchsafe_blocks' && call.params[1] === 4 ? down : ask(call));
@@ -215,7 +215,7 @@ describe('a long first build', () => {
     expect(index.provider.follower?.avoids(node.url)).toBe(true);
   });
 
-  test('holds up a command, but no window', async () => {
+  test('makes a command wait for the build, but tells a window at once that it is still reading', async () => {
     const gate = Promise.withResolvers<void>();
     node.lie = (call, ask) => (call.method === 'vouchsafe_receipts' ? gate.promise.then(() => ask(call)) : ask(call));
     const { index, events } = opened();
@@ -239,7 +239,7 @@ test('reads no block from before the deployment of a new market', async () => {
   expect(await indexedEvents()).toMatchObject(placesOf(3));
 });
 
-test('replaces the index of a released program, which may hold a lie', async () => {
+test('rebuilds the index of an older release, because it may hold unverified data', async () => {
   await indexedEvents();
   const database = new DatabaseSync(join(home, indexFileName));
   database.exec('DELETE FROM event; PRAGMA user_version = 3');
@@ -256,7 +256,7 @@ test('drops events only after the shorter chain has made a new block', async () 
   expect(await askerOf(restored.rpcUrl)({ method: 'eth_blockNumber', params: [] })).toBe('0x4');
 });
 
-test('a home without its index finds a loss, but not through a node that only lags', async () => {
+test('a home without its index detects lost blocks, but does not mistake a lagging node for a loss', async () => {
   const documents = new MemoryDocuments();
   const readAfterStart = async () => {
     const memory = new ChainMemory(documents, systemClock, () => true);

@@ -73,7 +73,7 @@ test.concurrent('finds its transaction in the blocks if all nodes hide the recei
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent.for([true, false])('overrules an invented revert, with proofs: %s', async (hasProofs, context) => {
+test.concurrent.for([true, false])('pays although a node falsely reports a revert (state proofs available: %s)', async (hasProofs, context) => {
   const { first, second, outbox, paid } = await scene(context, hasProofs);
   const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
   second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
@@ -82,7 +82,7 @@ test.concurrent.for([true, false])('overrules an invented revert, with proofs: %
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent('keeps a refused transaction, and notices if the nodes have passed it on', async (context) => {
+test.concurrent('keeps a refused transaction pending, and notices if the nodes have forwarded it anyway', async (context) => {
   const { lieEverywhere, truth, outbox, paid } = await scene(context);
   const refusal = new RpcError(rpcErrorCodes.server, 'insufficient funds');
   lieEverywhere(answering(SEND, refusal));
@@ -105,7 +105,7 @@ test.concurrent('signs again if a verified block holds another call with its non
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent('keeps a transaction pending while released validators only claim that its nonce is used', async (context) => {
+test.concurrent('keeps a transaction pending while older validators claim without proof that its nonce is used', async (context) => {
   const { interrupt, lieEverywhere, first, second, outbox, provider, paid } = await scene(context, false);
   await interrupt('pay', payment());
   const released = without('vouchsafe_provenCall');
@@ -118,14 +118,14 @@ test.concurrent('keeps a transaction pending while released validators only clai
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent('counts the nonces of the outbox, so two equal steps pay twice', async (context) => {
+test.concurrent('gives a new step the nonce after those in the outbox, so two equal payments are both made', async (context) => {
   const { interrupt, outbox, paid } = await scene(context);
   await interrupt('one', payment());
   await outbox.perform('two', account, payment());
   expect([await paid(), await outbox.pending()]).toEqual([10n, []]);
 });
 
-test.concurrent('does not count a stored transaction that the nodes refuse', async (context) => {
+test.concurrent('reuses the nonce of a stored transaction that the nodes refuse', async (context) => {
   const { lieEverywhere, sender } = await scene(context);
   const stored = await sender.prepare(payment(), account.privateKey, 0);
   lieEverywhere(answering(SEND, new RpcError(rpcErrorCodes.server, 'insufficient funds')));

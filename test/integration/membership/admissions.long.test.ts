@@ -94,7 +94,7 @@ test('one command of each company admits and funds a member, also after a restar
   });
 });
 
-test("an invitation is one company's approval and grant, also if that company was down at first", { timeout }, async () => {
+test("an invitation counts as one company's approval and starting coins, even if that company was down at first", { timeout }, async () => {
   const file = join(net.folder, 'ida.vouchsafe-invitation');
   expect((await run(a, 'node', 'invite', '--for', 'Ida Ltd', '--coins', '7', '--out', file)).code).toBe(0);
   await net.stop(a.pkg);
@@ -152,7 +152,7 @@ test('only authorities get the list of members or may comment', async () => {
     );
 });
 
-test('a change of the authorities overtakes another proposal, which says so', { timeout }, async () => {
+test('a change of the authorities supersedes another proposal, which shows that reason', { timeout }, async () => {
   await decide(b, 'approve', await apply('Stranger'));
   for (const person of [mia, max]) {
     await decide(c, 'refuse', person);
@@ -168,7 +168,7 @@ test('a change of the authorities overtakes another proposal, which says so', { 
   expect((await approve(c, overtaken)).errors).toContain('another change took effect first');
 });
 
-test('the new company keeps the members of a majority, and is asked once about all others', { timeout }, async () => {
+test('a new company adopts the members that a majority has approved, and is asked once about all others', { timeout }, async () => {
   await expect.poll(() => proposal(d, 'Keep the following members'), patiently).toMatchObject({ state: 'waiting' });
   expect(await statesAt(d)).toEqual({ owner: 'approved', buyer: 'approved', Ida: 'approved' });
   const asked = await proposal(d, 'Keep the following members');

@@ -58,7 +58,7 @@ describe('with one authority', () => {
     return { grant, view, number: grant.number, home: await net.reopen(name) };
   }
 
-  test('creating is safe to repeat, and hands over no key of the member', async () => {
+  test("creating a delegate is safe to repeat, and gives it none of the member's keys", async () => {
     const { grant, view, home } = await newDelegate('first', 2n * COIN);
     expect(await grantDelegate(ada.member, { name: 'first', coins: 2n * COIN })).toEqual(grant);
     expect(await view()).toMatchObject({ state: 'working', balance: String(2n * COIN), toppedUp: String(2n * COIN) });
@@ -79,7 +79,7 @@ describe('with one authority', () => {
     expect(inCoins(await home.coins(grant.address))).toBeCloseTo(1, 2);
   });
 
-  test('a delegate that loses its coins again and again gets one more working balance, until its member decides', async () => {
+  test('a delegate that keeps losing its coins is topped up by one working balance, and then its member must decide', async () => {
     const { number, view, home } = await newDelegate('leaky', 4n * COIN);
     const { account } = home.keysOf(0);
     const poll = async () => topUp(net.owner, await requireDelegate(net.owner.documents, number), 'if-low', signal);
@@ -193,7 +193,7 @@ describe('with one authority', () => {
     expect((await vouchsafe(['identity', 'show', '--home', folder], { passphrase: own })).output).toContain('ended by its member');
   });
 
-  test('promtool accepts that page', () => {
+  test('promtool accepts the metrics page', () => {
     const { error, status, stderr } = spawnSync('promtool', ['check', 'metrics'], { input: page, encoding: 'utf8' });
     expect(error, 'This test needs promtool. On Debian: apt-get install prometheus').toBeUndefined();
     expect(page).toContain('# TYPE');

@@ -55,7 +55,7 @@ test('a newcomer compares the code, and is a member with both roles', async () =
   expect(await invitationFor('Acme')).toMatchObject({ state: 'used', usedBy: { applicationId, name: 'Acme' }, refused: [] });
 });
 
-test('a second use and a withdrawn invitation leave ordinary applications, which one command approves', async () => {
+test('a reused or withdrawn invitation leads to an ordinary application, and one command approves them all', async () => {
   const second = await join('eve', fileOf('Acme'), '--network-code', code, '--name', 'Eve');
   expect(second).toMatchObject({ state: 'pending', error: { code: 'ADMISSION_REFUSED', what: expect.stringContaining('used already') } });
   expect((await scene.personAt('eve').run('identity', 'show')).errors).toContain('used already');
@@ -74,7 +74,7 @@ test('a second use and a withdrawn invitation leave ordinary applications, which
   expect((await pkg('approve', ...ids)).applications).toEqual(ids.map((applicationId) => ({ applicationId, state: 'approved' })));
 });
 
-test('a list gives each company a file inside the folder', async () => {
+test('inviting a list writes one invitation for each company, inside the chosen folder', async () => {
   writeFileSync(scene.at('customers.csv'), 'Firma;Ort\r\nMüller, Söhne;Köln\r\n../a:b;Bonn\r\n../A?b;Ulm\r\n', 'latin1');
   const words = ['node', 'invite', '--list', scene.at('customers.csv'), '--out', scene.at('out')];
   const { invitations } = await host.types(...words);

@@ -144,7 +144,7 @@ test('the background work collects a spare signature', async () => {
   expect(await seen()).toEqual([4, 4]);
 });
 
-test('the name survives one replaced company, and nobody is asked', async () => {
+test('the name stays confirmed after one company is replaced, without a new decision', async () => {
   f = await net.newCompany('Company F');
   expect(await replace([c], [f], [b, d])).not.toContain('appear unnamed');
   expect(await seen()).toEqual([3, 3]);

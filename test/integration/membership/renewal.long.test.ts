@@ -19,7 +19,7 @@ async function isLive({ types }: Member): Promise<boolean> {
   return Date.parse((await types('identity', 'show')).expires) > Date.now();
 }
 
-test('two of three released authorities renew a member, by command and in the background of `run`', async () => {
+test('two of three authorities of the second preview renew a member, by command and in the background of `run`', async () => {
   const net = await startAuthoritiesNetwork(3);
   onTestFinished(() => net.end());
   const owner = memberAt(net.owner.home, { passphrase });
@@ -41,7 +41,7 @@ test('two of three released authorities renew a member, by command and in the ba
   await expect.poll(() => isLive(buyer), { timeout: 120_000 }).toBe(true);
 });
 
-test('after 16 months on a released network, trading commands renew both members, and an old dataset is sold', async () => {
+test('after 16 months on a network of the second preview, trading renews both members, and an old dataset is sold', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'renewal-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const home = join(folder, 'network');

@@ -56,7 +56,7 @@ test('an enrolment names all addresses that need coins at once, and succeeds whe
   expect((await program.call('identity.enrol', { count: 3 })).pseudonyms.map(({ index }) => index)).toEqual([0, 1, 2, 3, 4]);
 });
 
-test('nothing is asked or renewed before its time', async () => {
+test('no renewal is requested or made before it is due', async () => {
   const entity = vi.spyOn(owner.chain, 'entity');
   await renewIfDue(program.member, 0);
   expect(entity).not.toHaveBeenCalled();
@@ -79,7 +79,7 @@ test('each pseudonym is renewed at a time of its own, and all get the same new d
   expect(Math.min(...renewed)).toBeGreaterThan(expires + 360 * DAY);
 });
 
-test('a failed renewal is told once with its date and remedy, and a pseudonym without coins holds up no other', async () => {
+test('a failed renewal is reported once with its date and fix, and a pseudonym without coins blocks no other', async () => {
   const [expires = 0] = await dates();
   await moveTo(expires - 44 * DAY);
   await net.stop(net.services.pkg);
@@ -126,7 +126,7 @@ test('the background work renews an ended membership', async () => {
   await expect.poll(async () => Math.min(...(await dates())), { timeout: 60_000 }).toBeGreaterThan(Date.now() / 1000);
 });
 
-test('a chain that is two years ahead of all clocks takes renewals and new pseudonyms', async () => {
+test('renewals and new pseudonyms work on a chain that is two years ahead of all clocks', async () => {
   await net.wait(730 * DAY);
   await owner.index.catchUp();
   await renewIfDue(program.member, 0);

@@ -55,7 +55,7 @@ async function stop(): Promise<void> {
   program = undefined;
 }
 
-test('a new member without any answer sees nothing good, learns the ports, and applies once they are open', async () => {
+test('a new member behind a firewall sees nothing as working, is told the ports, and applies once they are open', async () => {
   net.dropAll();
   const { call, begin, member } = await start();
   await begin();
@@ -92,7 +92,7 @@ test('a new member without any answer sees nothing good, learns the ports, and a
   expect(await restarted.call('network.verification', {})).not.toHaveProperty('isIdle');
 });
 
-test('answers stop counting when they grow old, and do not outlast a restart', async () => {
+test("a service's last response stops counting as proof of a connection when it is old, and after a restart", async () => {
   const { call, member } = await start();
   await expect.poll(() => call('network.connection', {}), patience).toMatchObject({ state: 'working' });
   net.dropAll();
@@ -107,7 +107,7 @@ test('answers stop counting when they grow old, and do not outlast a restart', a
   expect(restarted.member.participant.connection.view()).toMatchObject({ state: 'unknown', chain: { answeredAtMs: null } });
 });
 
-test('`status` names the one port that is dropped', async () => {
+test('`status` reports the one port that the firewall blocks', async () => {
   const [wall] = net.storage as [Firewall];
   expect(await memberAt(home, run).types('status')).toMatchObject({
     chain: 'current',
@@ -124,7 +124,7 @@ test('`status` names the one port that is dropped', async () => {
   expect([code, output]).toEqual([0, expect.stringContaining(`No storage node answers at ${wall.place}.`)]);
 });
 
-test('`status` and `join` give the same sentence for IT, and `join` still makes a home', async () => {
+test('`status` and `join` print the same advice for the IT department, and `join` still creates a home', async () => {
   const file = join(folder, 'valley.json');
   writeFileSync(file, net.networkFile);
   net.authority.drop();

@@ -80,7 +80,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 }, 120_000);
 
-test('a single operator renews, and a member with the old file enrols', { timeout: 300_000 }, async () => {
+test('a single operator renews the certificates, and a member with the old network file can still enrol', { timeout: 300_000 }, async () => {
   expect(JSON.parse((await renew(alder)).output)).toEqual({ code: expect.any(String), resumed: false, needRestart: [], behind: [] });
   expect(await probes(first.network)).toEqual(['untrusted']);
   await enrol('ada', [alder]);

@@ -64,7 +64,7 @@ test('an authority asks its operator only if the file changes nothing but the ro
   expect(refused.map(({ kind }) => kind)).toEqual(refused.map(() => 'refuse'));
 });
 
-test("a member refuses a stranger's file, and sends an unknown server nothing but the request for it", async () => {
+test("a member refuses a stranger's network file, and sends an unknown server only the request for that file", async () => {
   const requests = new Set<string>();
   const server = createServer(issueCertificate(strangerRoot, 'localhost'), (request, response) => {
     requests.add(`${request.method} ${request.url}`);

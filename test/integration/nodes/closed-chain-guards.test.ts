@@ -67,7 +67,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('no spelling of a public call, and no other path or method, reaches a closed method', async () => {
+test('a restricted RPC method cannot be reached by disguising it as a public call, or by another path or method', async () => {
   await expect.poll(() => types('node', 'status'), patiently).toMatchObject({ trading: 'possible' });
   acme = await admitAtNodes([{ home: maker.home, program: run }], 'Acme', run);
   const json = { 'content-type': 'application/json' };
@@ -95,13 +95,13 @@ test('no spelling of a public call, and no other path or method, reaches a close
   expect(others.filter(({ status }) => status < 400)).toEqual([]);
 });
 
-test('the public status counts no bytes of blocks', async () => {
+test('the public status does not reveal how many bytes were sent or received', async () => {
   const { text } = await callChain(card, 'vouchsafe_status');
   expect(text).toContain('"height"');
   expect(/"(sent|received)Bytes":[1-9]/.test(text)).toBe(false);
 });
 
-test('a gate stays closed when the file with the duties is lost', async () => {
+test("the chain stays closed if the validators' duties file is lost", async () => {
   const gate = new ChainGate(systemClock);
   gate.update(await dutiesIn(join(maker.home, 'validators')));
   expect(gate.isClosed).toBe(true);
@@ -151,7 +151,7 @@ test("a node's validator that is started alone shows a stranger no block", async
   expect(kinds ?? []).not.toContain('blocks');
 });
 
-test('a request that was signed for a time that a node has named is worthless after a new certificate', async () => {
+test('a token request that was signed for a time chosen by the node is invalid after the certificate changes', async () => {
   const { pseudonym } = await signersOf(acme);
   await expect.poll(async () => (await fetchToken(pseudonym)).status, patiently).toBe(200);
   // The holder of the old TLS key names a time in its challenge, and keeps the request.
@@ -175,7 +175,7 @@ test('a request that was signed for a time that a node has named is worthless af
   expect((await readHead(JSON.parse(text).token)).status).toBe(401);
 });
 
-test('a member whom the operator refuses after its enrolment does not read for ever', async () => {
+test('a member that the operator refuses after its enrolment eventually loses read access', async () => {
   const { pseudonym, applicant } = await signersOf(acme);
   const [{ applicationId }] = await typist(run)('member', 'list', '--network-home', maker.home);
   await typist(run)('member', 'refuse', applicationId, '--network-home', maker.home);

@@ -109,7 +109,7 @@ async function routesOpenTo(signer: RequestSigner | undefined): Promise<string[]
   return open.sort();
 }
 
-test('a stranger reaches only the listed routes of all roles', async () => {
+test("a stranger can reach only the expected routes of the node's services", async () => {
   await untilTrading();
   expect(await types('node', 'status')).toMatchObject({ chain: 'closed' });
   expect(routes.size).toBeGreaterThan(80);
@@ -117,7 +117,7 @@ test('a stranger reaches only the listed routes of all roles', async () => {
   expect(await routesOpenTo(keySigner(strangersKey))).toEqual([...publicRoutes, ...storingRoutes, ...applicantsRoutes].sort());
 });
 
-test('the chain endpoint tells a stranger only of the validators', async () => {
+test('the chain endpoint gives a stranger only public information about the validators', async () => {
   acme = await admit('Acme');
   const { pseudonym } = await signersOf(acme);
   const token = await tokenOf(pseudonym);
@@ -153,7 +153,7 @@ test("the validators' port shows a stranger only the height, also if it copies t
   expect((await vouchsafe([...outsider, '--home', join(folder, 'outsider')], run)).errors).toContain('only to the validators of its nodes');
 });
 
-test('a signed request of an older program is told to update', async () => {
+test('a signed request from an older program gets an error that asks for an update', async () => {
   const response = await askNode(card, 'POST', '/authority/v1/applications', { value: {}, headers: { signature: 'vouchsafe=:AA==:' } });
   expect(response).toMatchObject({ status: 403, code: 'PROGRAM_OUTDATED', text: expect.stringContaining('Update Vouchsafe') });
 });
@@ -174,7 +174,7 @@ test('an auditor verifies blocks until the operator takes the access back', asyn
   expect((await verify('--access', file)).errors).toContain('does not know you');
 });
 
-test('an applicant reads once it is approved, and is not offline before', async () => {
+test('an applicant can read the chain once approved, and is not shown as offline while it waits', async () => {
   bolt = memberAt(join(folder, 'Bolt'), run);
   await bolt.types('join', '--network', join(maker.home, 'network.json'), '--name', 'Bolt');
   expect((await browse(bolt)).errors).toContain('your application waits for approval');
@@ -186,7 +186,7 @@ test('an applicant reads once it is approved, and is not offline before', async 
   await bolt.types('identity', 'enrol', '--count', '1');
 });
 
-test('all readers get the same token, which outlasts a restart, ends in ten minutes, and is in no log', async () => {
+test('all readers get the same token, which survives a restart, expires in ten minutes, and is never logged', async () => {
   const signers = [(await signersOf(acme)).pseudonym, (await signersOf(bolt)).applicant];
   await expect.poll(async () => new Set(await Promise.all(signers.map(tokenOf))).size, patiently).toBe(1);
   const token = await tokenOf(signers[0] as RequestSigner);
@@ -199,7 +199,7 @@ test('all readers get the same token, which outlasts a restart, ends in ten minu
   expect(JSON.stringify(maker.events)).not.toContain(token.slice(-64));
 });
 
-test('a delegate reads, and so do a home from the phrase and one with a wrong clock', async () => {
+test('a delegate, a home restored from the recovery phrase and a home with a wrong clock can all read the chain', async () => {
   const gateway = memberAt(join(folder, 'gateway'), { passphrase: 'the passphrase of a backup' });
   const secret = ['--delegate-passphrase-file', join(folder, 'secret')];
   await acme.types('delegate', 'create', gateway.home, '--coins', '1', ...secret);
@@ -216,7 +216,7 @@ test('a delegate reads, and so do a home from the phrase and one with a wrong cl
   expect(await typist({ ...run, environment })('request', 'browse', '--home', acme.home)).toEqual([]);
 });
 
-test('a member whom a restore has lost applies again by itself, and reconciles after the approval', async () => {
+test('a member that is missing from a restored network reapplies automatically, and reconciles after the approval', async () => {
   await maker.stop();
   const home = join(folder, 'restored');
   await typist(run)('backup', 'restore', ...backup, '--home', home);
@@ -231,7 +231,7 @@ test('a member whom a restore has lost applies again by itself, and reconciles a
   expect(await fetchToken((await signersOf(bolt)).pseudonym)).toMatchObject({ status: 200 });
 });
 
-test('a forged file gets no signed request, although its pins fit its host', async () => {
+test('a host in a forged network file gets no signed request, even if its certificate matches that file', async () => {
   const requests: string[] = [];
   const files = writeCertificate(folder);
   const impostor = createServer({ cert: readFileSync(files.certificate), key: readFileSync(files.privateKey) }, (request, response) => {
@@ -252,7 +252,7 @@ test('a forged file gets no signed request, although its pins fit its host', asy
   expect(requests).toEqual(['GET /authority/v3/network undefined undefined']);
 });
 
-test('members follow a new certificate, by themselves or with the file', async () => {
+test('members switch to a new certificate, automatically or with the new network file', async () => {
   await browse(acme);
   await types('node', 'move', '--host', '127.0.0.1', '--new-certificate');
   card = await ownNodeCard(maker.home);
@@ -264,7 +264,7 @@ test('members follow a new certificate, by themselves or with the file', async (
   for (const { home } of [bolt, acme]) expect((await networkIn(home)).text).toBe(text);
 });
 
-test('a revoked member reads for 37 days, and an expired one for longer', async () => {
+test('a revoked member can read the chain for 37 days, and an expired member for longer', async () => {
   const { pseudonym, applicant } = await signersOf(bolt);
   const listings = () => askNode(card, 'GET', '/v2/catalogue/0', { signer: pseudonym });
   await decide('revoke', bolt);

@@ -51,7 +51,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('a founding that was killed halfway resumes, and the new node rests in under 600 MB', async () => {
+test('a founding that was killed halfway resumes, and the new node uses under 600 MB when idle', async () => {
   const killed = begin(['node', 'up', '--found', '--name', 'Maker', '--home', first.home], { passphrase });
   await killed.says('made: signed network file');
   await killed.end('SIGKILL');
@@ -85,7 +85,7 @@ test('a restored node serves its members, and returns to two ledgers', async () 
   expect(ledgersOf(maker)).toContain(join('validators', 'validator-1', 'ledger'));
 });
 
-test('members follow from this machine to a name behind nginx, and trade there', async () => {
+test('members follow a node that moves from this machine to a host name behind nginx, and trade there', async () => {
   const [port, listen] = (await freePorts(2)) as [number, number];
   const behindNginx = ['--port', `${port}`, '--reverse-proxy', '127.0.0.1', '--listen', `127.0.0.1:${listen}`];
   await types(maker, 'node', 'move', '--host', 'localhost', ...behindNginx);

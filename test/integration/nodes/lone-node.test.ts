@@ -54,7 +54,7 @@ test('resumes after a failed write, lists every service at one port, keeps two l
   expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']));
 });
 
-test('works without reaching its own name, and a repeat changes nothing', async () => {
+test('works although it cannot reach its own host name, and repeating the founding changes nothing', async () => {
   await expect.poll(() => types('node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
   const before = (await networkIn(maker.home)).text;
   const { output } = await vouchsafe(['node', 'up', '--found', '--name', 'Maker', '--no-start', '--home', maker.home], run);

@@ -36,13 +36,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('refuses a founding alone, a founder named twice, and a name of two lines', async () => {
+test('refuses a founding with one company, a founder that is listed twice, and a name with a line break', async () => {
   expect((await propose(alder.address)).errors).toContain('Specify 1 to 14 other founders');
   expect((await propose(birch.address, birch.address)).errors).toContain('Birch has the name, an address or a key of another founder');
   expect((await propose(birch.address, '--name', 'two\nlines')).errors).toContain('must be one line');
 });
 
-test('shows both companies one code and the limits of two, and starts no chain after a refusal', async () => {
+test('shows both companies the same code and the limits of a two-company network, and starts no chain after a refusal', async () => {
   const { id, code, words } = await types(alder, 'node', 'found', birch.address, '--no-wait');
   expect(words).toContain(code);
   expect(words).toContain('With two companies, trading stops while either is offline.');

@@ -67,7 +67,7 @@ test('each role serves its metrics', async () => {
     await expect.poll(pages, patiently).toContain(`vouchsafe_home_bytes{home="${name}"}`);
 });
 
-test('a node at rest takes under 600 MB, also with six validators', async () => {
+test('an idle node uses under 600 MB, even with six validators', async () => {
   await expect.poll(() => usageOf(alder).megabytes.reduce((sum, each) => sum + each), patiently).toBeLessThan(600);
 });
 
@@ -101,7 +101,7 @@ test('one of two nodes returns from a scheduled backup with its validators, and 
   await restoreAndPay(join(folder, 'restored'));
 });
 
-test('it also returns after its validators have changed their view, as each recovery makes them do', async () => {
+test('a node can also be restored after its validators have changed their view, which every recovery causes', async () => {
   await restoreAndPay(join(folder, 'restored-again'));
 });
 

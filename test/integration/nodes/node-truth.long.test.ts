@@ -94,7 +94,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('a storage node that refuses every file does not count', async () => {
+test('a storage node that refuses every file does not count as working', async () => {
   await untilWell();
   const setQuota = (total: string) => vouchsafe(['proxy', 'quota', '--total', total, '--home', join(cedar.home, 'proxy-1')]);
   expect(await setQuota('1MB')).toMatchObject({ code: 0 });
@@ -104,7 +104,7 @@ test('a storage node that refuses every file does not count', async () => {
   await untilWell();
 });
 
-test('a company whose clock is an hour fast does not count', async () => {
+test('a company whose clock is an hour fast does not count as working', async () => {
   cedar.time.aheadMs = HOUR_MS;
   await status().toMatchObject({ trading: 'possible', switchOff: { answer: 'no' }, findings: finding('clock', 'Cedar') });
   await metrics().toMatchObject({ trading_possible: 1, tolerates_company_failure: 0, spare_validators: 1, 'clock Cedar': 1 });
@@ -154,7 +154,7 @@ test('two restored companies wait until the others have restarted', async () => 
   expect(all().flatMap(({ events }) => events.filter(({ event }) => event === 'misbehaviour'))).toEqual([]);
 });
 
-test('after a jump, validators wait for their operator or for a majority of the clocks', async () => {
+test('after a clock jump, validators wait until their operator confirms it or a majority of the clocks agree', async () => {
   for (const node of [cedar, dogwood]) node.time.aheadMs = 2 * YEAR_MS;
   await voting(cedar).toMatchObject({ cannotVote: 'clock-jumped' });
   await status().toMatchObject({ trading: 'stopped', switchOff: { answer: 'no' } });

@@ -27,7 +27,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const lock = { passphrase, cost: cheapCost };
 const patiently = { timeout: 120_000, interval: 200 };
 
-test('`node up` replaces a killed role, and its roles end with it', async () => {
+test('`node up` restarts a killed service, and its services stop when it stops', async () => {
   const home = join(folder, 'processes');
   const { card, address } = await createNode({ home, lock, name: 'Cedar' });
   const node = begin(['node', 'up', '--home', home], { passphrase });

@@ -73,7 +73,7 @@ test('the hand-over lists the one port first, and the old ports still serve', as
   await expect.poll(knownAuthority, patiently).toBe(`${origin}/authority`);
 });
 
-test('after the old ports are closed, the released member sells to a new one', async () => {
+test('after the old ports are closed, a member on 0.3.0 sells to a member on the current version', async () => {
   expect(await refusal('node', 'close-old-ports')).toContain('--lock-out-older-members');
   await types(operator, 'node', 'close-old-ports', '--lock-out-older-members');
   expect((await networkIn(home)).network.chain.rpcUrls).toEqual([`${origin}/chain`]);

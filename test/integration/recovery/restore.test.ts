@@ -291,7 +291,7 @@ describe('restoring a lost home', () => {
     }
   });
 
-  test('ends when everything is back, and until then lists and backups say that they are short', async () => {
+  test('finishes when everything is restored, and until then lists and backups say that they are incomplete', async () => {
     const config = { home: at('ada-by-script'), lock: net.lock };
     const run = (...words: string[]) => vouchsafe([...words, '--home', config.home, '--json'], net.lock);
     await (await createParticipant({ ...config, networkFile, phrase: adasPhrase })).participant.close();

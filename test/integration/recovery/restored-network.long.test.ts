@@ -172,7 +172,7 @@ test('a member who joined after the backup is enrolled again after a new approva
   await newcomer.stop();
 });
 
-test('running programs go back from a lost market only with consent', async () => {
+test("running programs return from a market that the restore has lost only with the user's consent", async () => {
   await net.backUp();
   await changeProxies(net.home, lock, { join: [], retire: [], threshold: 1 });
   for (const member of [owner, buyer]) await soon(() => member.call('network.status', {})).toMatchObject({ threshold: 1 });
@@ -217,7 +217,7 @@ test('homes that are restored with the network sell a period under a new key, an
   expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - BigInt(paid.length) * PRICE);
 });
 
-test('replays before the members return pay nothing twice, and a stopped subscription buys nothing', async () => {
+test('transactions replayed before the members return pay nothing twice, and a stopped subscription buys nothing', async () => {
   await net.backUp();
   await send(6, 7);
   await soon(rowsInTable).toBe(32);
@@ -413,7 +413,7 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   await soon(async () => (await paid()).map(({ market }) => market)).toContain(network.contracts.tradeMarket);
 });
 
-test('ended shares keep what they have delivered, and only a price stays owed', async () => {
+test('ended shares keep their delivered data, and only shares with a price leave a debt', async () => {
   await Promise.all([owner.stop(), buyer.stop()]);
   const plant = await net.join('foundry', entityRoles.owner);
   const maker = await net.join('builder', entityRoles.consumer);

@@ -49,7 +49,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a network of several founders is open, and the closing first names the member who has never fetched a token', async () => {
+test('a network with several founders starts open, and closing it first lists the member that never fetched a token', async () => {
   alder = await start('Alder');
   birch = await start('Birch');
   await agree(['node', 'found', birch.address], alder, birch);
@@ -81,7 +81,7 @@ test('both nodes close once both companies have approved, and each takes only it
   await pay(nina, alder, birch, 1);
 });
 
-test('91ee2ac is told to update, and its home works after the update', async () => {
+test('version 0.3.0 asks its user to update, and its home works after the update', async () => {
   const network = join(alder.home, 'network.json');
   for (const words of [
     ['identity', 'show', '--home', rita.home],

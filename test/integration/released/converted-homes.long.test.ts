@@ -54,7 +54,7 @@ test('a conversion that is killed continues with the next command, and loses not
   expect(sha256(readFileSync(at('large')))).toBe(sha256(large));
 });
 
-test('the released program refuses encrypted data in words, and changes none of it', async () => {
+test('the second preview refuses encrypted data with a clear message, and changes none of it', async () => {
   const draft = (await does(current, 'ada', 'dataset', 'list')).find(({ state }: { state: string }) => state === 'imported');
   const hashes = () => [hashesIn(at('ada', 'datasets')), hashesIn(at('carl', 'received'))];
   const before = hashes();
@@ -66,7 +66,7 @@ test('the released program refuses encrypted data in words, and changes none of 
   expect(hashes()).toEqual(before);
 });
 
-test('what the released program imports into an encrypted home is encrypted by the next command', async () => {
+test('data that the second preview imports into an encrypted home is encrypted by the next command', async () => {
   const { datasetId } = await does(released, 'ada', 'dataset', 'import', at('paid.csv'));
   const place = at('ada', 'datasets', datasetId.slice(2));
   expect(plainDescription(place)).toBeDefined();

@@ -65,7 +65,7 @@ beforeAll(async () => {
 });
 afterAll(() => homes.end());
 
-test('both nodes start, and the commands show what they showed', async () => {
+test('both nodes start, and the commands show the same data as in 0.2.0', async () => {
   const working = { state: 'working', validators: { running: 6 }, storage: { running: 2 } };
   await expect.poll(() => homes.json('alder', 'node', 'status'), patiently).toMatchObject({ companies: [working, working] });
   // Carl's home remembers where its table was made.
@@ -103,7 +103,7 @@ test("the export of the subscription in Bea's app stays the same", async () => {
   expect(textOf('app.csv')).toBe(textOf('app-export.csv'));
 });
 
-test('the rule puts new messages into the old series', async () => {
+test('a message rule from 0.2.0 puts new messages into the existing series', async () => {
   const broker = await startBroker({ port: homes.contents.brokerPorts.ada });
   onTestFinished(broker.close);
   await Promise.all([broker.subscribed(), homes.keepRunning('ada')]);

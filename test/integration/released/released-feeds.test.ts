@@ -53,7 +53,7 @@ beforeAll(async () => {
 });
 afterAll(() => homes.end());
 
-test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
+test('the commands show the same data as in 0.1.0', () => homes.expectSameResults(homes.contents.commands));
 
 test('the backups restore the feed, the subscription, the part and the delegate', async () => {
   const [ada = '', carl = '', gateway = ''] = await Promise.all(['ada', 'carl', 'gateway', 'pkg'].map(homes.restore));

@@ -55,9 +55,9 @@ beforeAll(async () => {
 });
 afterAll(() => homes.end());
 
-test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
+test('the commands show the same data as in 0.3.0', () => homes.expectSameResults(homes.contents.commands));
 
-test('an archived delivery shows its protection, passes its checks, has evidence, and says what the release did not record', async () => {
+test('an archived delivery shows its protection, passes its checks, has evidence, and says what 0.3.0 did not record', async () => {
   const purchases: { offerId: string }[] = await homes.json('maker', 'purchase', 'received');
   const archived = purchases.find(({ offerId }) => !existsSync(homes.at('maker', 'received', offerId)));
   const output = await homes.run('maker', 'purchase', 'protection', archived?.offerId ?? '', '--check');

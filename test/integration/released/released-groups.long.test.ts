@@ -100,7 +100,7 @@ test('a single step needs a quorum of the next list, but not all of it', async (
   await start(third);
 });
 
-test('no group joins while a present validator runs a released program', async () => {
+test('no group can join while an existing validator runs an older release', async () => {
   const outdated = third[0] as string;
   await stop([outdated]);
   running.set(outdated, await serve(['validator', '--home', outdated], 1, released));
@@ -112,7 +112,7 @@ test('no group joins while a present validator runs a released program', async (
   await start([outdated]);
 });
 
-test('released members trade while the quorum needs the fifth group', async () => {
+test('members on older releases can trade while the quorum needs the fifth group', async () => {
   await expect.poll(() => change({ kind: 'add-group', validators: fifth }), patient).toMatchObject({ validators: [...four, fifth] });
   await stop(first);
   const otto = await admit(home, current, 'Otto', older);
@@ -129,7 +129,7 @@ test('only the dead group can be removed, and then another one may fail', async 
   await rita.types('status');
 });
 
-test('`verify` follows both changes, and the released one refuses only the blocks after the first', async () => {
+test('`verify` follows both group changes, and an older release refuses only the blocks after the first change', async () => {
   const source = ['--genesis', join(home, 'genesis.json'), '--node', network.chain.rpcUrls.at(-1) as string];
   const verify = (height: number) => ['verify', '--block', String(height), ...source];
   const newest = await context.provider.getBlockNumber();

@@ -45,7 +45,7 @@ afterAll(async () => {
   await homes.end();
 });
 
-test('the commands list what they listed', async () => {
+test('the commands list the same entries as in the second preview', async () => {
   await Promise.all([expectShown('ada'), expectShown('carl')]);
 });
 
@@ -56,7 +56,7 @@ async function wholeOffers(shown: readonly { readonly offerId: string }[]): Prom
   return Promise.all(ids.map((offerId) => app.call('offer.get', { offerId })));
 }
 
-test('the app lists what it listed', async () => {
+test('the app lists the same entries as in the second preview', async () => {
   for (const [name, shown] of Object.entries(homes.contents.channels) as [OperationName, object][]) {
     const listed = async () => {
       if (name === 'offer.list') return wholeOffers(shown as { offerId: string }[]);

@@ -61,7 +61,7 @@ beforeAll(async () => {
 });
 afterAll(() => homes.end());
 
-test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
+test('the commands show the same data as in 0.4.0', () => homes.expectSameResults(homes.contents.commands));
 
 test('the evidence of a sealed delivery says how little its proof shows, and that the host could forge it', async () => {
   const [{ offerId }] = await homes.json('maker', 'purchase', 'received');

@@ -107,7 +107,7 @@ test('overwritten tables are repaired, and the status names the damaged ledger',
   expect(await findings()).toContain('ledger-damaged');
 });
 
-test('the released validators start with the shared ledger, and create the other five', async () => {
+test('validators on 0.2.0 start with the shared ledger, and create the other five ledgers', async () => {
   await alder.end('SIGTERM');
   rmSync(`${ledger}-damaged`, { recursive: true });
   startAlder({ checkout });

@@ -78,7 +78,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a new node and one of 61c4464 found a network, and admit members', async () => {
+test('a current node and a node on 0.2.0 found a network, and admit members', async () => {
   alderNode = await startTestNode(folder, 'Alder');
   const address = await createCompany(birch, 'Birch');
   await startBirch(released);
@@ -94,21 +94,21 @@ test('a ceremony names the node that is too old, and proposes nothing', async ()
   expect(await changesAt(alder)).toEqual([]);
 });
 
-test('an owner of 61c4464 sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
+test('an owner on 0.2.0 sells to a buyer on the current version', async () => sell(rita, nina, await draft(rita)));
 
-test('a new owner sells to a buyer of 61c4464', async () => sell(nina, rita, await draft(nina)));
+test('an owner on the current version sells to a buyer on 0.2.0', async () => sell(nina, rita, await draft(nina)));
 
-test('a new node says why it does not sign the keys of a host of 61c4464', async () => {
+test('a current node says why it does not sign the keys of a ceremony host on 0.2.0', async () => {
   await expectNoSignature(alder, await holdWithMember(birch, nina, 'Nina'));
   await types(birch, 'ceremony', 'cancel');
 });
 
-test('a new host holds a ceremony with a member and a node of 61c4464', async () => {
+test('a current node hosts a ceremony with a member and a node on 0.2.0', async () => {
   await approve(await holdWithMember(alder, rita, 'Rita'), birch);
   await expectKeysOf('2 Alder', '2 Rita');
 });
 
-test('the node of 61c4464 adds a new node, and both make a payment without the founder', async () => {
+test('the node on 0.2.0 adds a current node, and both make a payment without the founder', async () => {
   cedarNode = await startTestNode(folder, 'Cedar');
   await agree(['node', 'add', cedarNode.address], birch, alder, cedar);
   for (const observer of [birch, cedar]) await expectWorking(observer, release, '0.2.0', release);
@@ -131,7 +131,7 @@ test('after its update, the node continues in the same folder', async () => {
   await pay(rita, alder, newBirch, 2);
 });
 
-test('a ceremony needs every node, and no other file than a public one', async () => {
+test('a ceremony needs every node, and accepts only a public phase 1 file', async () => {
   expect(await refusal(alder, 'node', 'ceremony')).toMatch(/CEREMONY_NODES_MISSING.*Cedar/s);
   await cedarNode.start();
   expect(await refusal(alder, 'node', 'ceremony', privateFile)).toContain('It is not a public file.');
@@ -168,7 +168,7 @@ test('no node signs if the host of a ceremony leaves one out, and that company g
   expect(await markets()).toEqual(before);
 });
 
-test('a ceremony without a file survives restarts, and a member of 61c4464 verifies its keys', async () => {
+test('a ceremony without a phase 1 file survives restarts, and a member on 0.2.0 verifies its keys', async () => {
   const { id } = await types(alder, 'node', 'ceremony', '--no-wait');
   await approve(id, cedar);
   await expect.poll(() => types(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ missing: ['Birch'] });

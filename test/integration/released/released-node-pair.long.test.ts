@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a new node and one of 91ee2ac found a network, see each other working, and admit members', async () => {
+test('a current node and a node on 0.3.0 found a network, see each other working, and admit members', async () => {
   alderNode = await startTestNode(folder, 'Alder');
   const address = await createCompany(birch, 'Birch');
   await startBirch(released);
@@ -43,11 +43,11 @@ test('a new node and one of 91ee2ac found a network, see each other working, and
   nina = await admitAtNodes([birch, alder], 'Nina', current);
 });
 
-test('an owner of 91ee2ac sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
+test('an owner on 0.3.0 sells to a buyer on the current version', async () => sell(rita, nina, await draft(rita)));
 
-test('a new owner sells to a buyer of 91ee2ac', async () => sell(nina, rita, await draft(nina)));
+test('an owner on the current version sells to a buyer on 0.3.0', async () => sell(nina, rita, await draft(nina)));
 
-test('the node of 91ee2ac proposes a payment, and the new one approves it', () => pay(rita, birch, alder, 1));
+test('the node on 0.3.0 proposes a payment, and the current node approves it', () => pay(rita, birch, alder, 1));
 
 test('after its update, the node continues in the same folder', async () => {
   await birchNode.end('SIGTERM');

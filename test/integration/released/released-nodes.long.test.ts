@@ -96,9 +96,9 @@ test('nginx passes on the largest chunk of an upload, and the reason for refusin
   expect(await response.text()).toContain('REQUEST_UNSIGNED');
 });
 
-test('a released owner sells, although it can upload to only two of four storage nodes', async () => buy(nina, await offer(rita, nina)));
+test('an owner on 0.1.0 sells, although it can upload to only two of four storage nodes', async () => buy(nina, await offer(rita, nina)));
 
-test('the founder loses its address and moves, and a released member buys an earlier offer', async () => {
+test('the founder loses its address and moves, and a member on 0.1.0 buys an earlier offer', async () => {
   const offerId = await offer(nina, rita);
   const [port, validatorPort] = await freePorts(2);
   // Without a new certificate, the old address would keep working.

@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-describe('0.2.0, which knows no shares', () => {
+describe('version 0.2.0, which does not support shares', () => {
   beforeAll(async () => {
     released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
     plant = await scene.member('plant');
@@ -68,7 +68,7 @@ describe('0.2.0, which knows no shares', () => {
   });
 });
 
-describe('0.3.0, which knows no seals', () => {
+describe('version 0.3.0, which does not support sealed shares', () => {
   let partner: Person;
 
   /** Shares a new file with its original, and confirms the partner. `expectDelivery` waits for that file at the partner. */
@@ -149,7 +149,7 @@ describe('0.3.0, which knows no seals', () => {
     await unoffered.expectDelivery().finally(updated.stop);
   });
 
-  test('its authority makes a new sealed share ask for an update, and the advice works', () =>
+  test('with its authority, a new sealed share asks for an update, and the suggested fix works', () =>
     scene.whileAuthorityRuns(released, async () => {
       const add = ['share', 'add', (await draft(plant)).datasetId, '--with', 'Early', '--out', scene.at('early')];
       expect((await plant.run(...add)).errors).toMatch(/SHARE_NEEDS_UPDATE.*update the network.*--unsealed/s);
@@ -165,7 +165,7 @@ describe('0.3.0, which knows no seals', () => {
   });
 });
 
-describe('0.3.0, which knows no invited fleets', () => {
+describe('version 0.3.0, which does not support fleet invitations', () => {
   let maker: Person;
   let customer: Person;
   let code: string;
@@ -205,7 +205,7 @@ describe('0.3.0, which knows no invited fleets', () => {
     expect(await views()).toEqual(before);
   });
 
-  test('its storage nodes make both sides ask for an update, and the advice works', async () => {
+  test('with its storage nodes, both sides ask for an update, and the suggested fix works', async () => {
     await maker.types(...invite('Birch'));
     await scene.restartStorageNodes(released);
     const needsUpdate = failure(/storage nodes need an update.*Ask the operator/s);

@@ -107,8 +107,8 @@ describe.each([
 
   // For the later releases, released-mixed-nodes and released-node-pair make these trades.
   if (release === 'c9ea441') {
-    test('a released owner sells through a request', async () => sell(releasedMember, newMember, await draft(releasedMember)));
-    test('a new owner sells through a request', async () => sell(newMember, releasedMember, await draft(newMember)));
+    test('an owner on 0.1.0 sells through a request', async () => sell(releasedMember, newMember, await draft(releasedMember)));
+    test('an owner on the current version sells through a request', async () => sell(newMember, releasedMember, await draft(newMember)));
   }
 
   describe('with the released services', () => {
@@ -203,7 +203,7 @@ describe.each([
         });
 
       if (release === 'c9ea441')
-        test('refuse more periods than the storage nodes of c9ea441 hold', async () => {
+        test('refuse more periods than storage nodes on 0.1.0 can hold', async () => {
           const add = ['feed', 'add', 'Fast', '--source', 'press', '--columns', 'press.heat', '--period', '15min', '--price', '1'];
           const { errors } = await vouchsafe([...add, '--home', owner.home], owner.program);
           expect(errors).toMatch(/FEED_TOO_MANY_PERIODS.*at most 71/s);

@@ -31,7 +31,7 @@ async function start(network: string, operator: Run): Promise<void> {
   services = await serve(['network', 'start', '--home', network], storyServices, operator);
 }
 
-describe('on a network that the released program made', () => {
+describe('on a network that the second preview created', () => {
   const network = join(folder, 'released-network');
   let rita: Member;
   let nina: Member;
@@ -49,12 +49,12 @@ describe('on a network that the released program made', () => {
     nina = await admit(network, released, 'Nina', current);
   });
 
-  test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
+  test('an owner on the old version sells to a buyer on the current version', async () => sell(rita, nina, await draft(rita)));
 
-  test('a released owner answers a request that checks on delivery', async () =>
+  test('an owner on the old version answers a request that is checked on delivery', async () =>
     sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
 
-  test('a released owner answers a request for named owners, is not paid, and takes the offer back', async () => {
+  test('an owner on the old version answers a request for named owners, is not paid, and takes the offer back', async () => {
     const { datasetId } = await draft(rita);
     await rita.types('dataset', 'publish', datasetId);
     const conditions = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40'];
@@ -65,26 +65,26 @@ describe('on a network that the released program made', () => {
     expect(await nina.types('request', 'offers', requestId)).toMatchObject([{ state: 'unsold', ownerName: null }]);
   });
 
-  test('a new owner records without proofs, and sells to a released buyer who needs them', async () => {
+  test('a current owner records without proofs, and sells to a buyer on the old version who needs them', async () => {
     sold = await draft(nina);
     await sell(nina, rita, sold, { recording: ['--no-proofs'] });
   });
 
-  test('a released storage node deletes what it can, and the entry leaves the catalogue of a released member', async () => {
+  test('an old storage node deletes what it can, and the catalogue entry disappears for a member on the old version', async () => {
     unsold = await draft(nina);
     await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
     expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
     expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
   });
 
-  test('with released storage nodes, the catalogue is read, and a price needs their update', async () => {
+  test('with old storage nodes, the catalogue can be read, but a listing with a price needs their update', async () => {
     const priced = await draft(nina);
     expect(await nina.types('catalogue', 'list')).toContainEqual(ritasEntry);
     const { errors } = await vouchsafe(['catalogue', 'add', priced.datasetId, '--price', '1', '--home', nina.home], current);
     expect(errors).toMatch(/LISTING_NEEDS_UPDATE.*need an update.*1, 2, 3, 4/s);
   });
 
-  test('a preview needs one updated storage node, is not called checked under a released judge, and disturbs no released party', async () => {
+  test('a data preview needs one updated storage node, is not shown as checked by an old judge, and breaks no old program', async () => {
     const { datasetId } = await draft(nina);
     await nina.types('dataset', 'publish', datasetId);
     const request = ['requirement', 'publish', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1'];
@@ -115,7 +115,7 @@ describe('on a network that the released program made', () => {
     expect(await nina.types('offer', 'continue', offerId)).toMatchObject({ state: 'paid' });
   });
 
-  test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
+  test("after the operator and an owner update, the owner's old draft is recorded and sold to a buyer on the old version", async () => {
     const ada = await admit(network, released, 'Ada', released);
     const old = await draft(ada);
     await start(network, current);
@@ -137,9 +137,9 @@ describe('on a network that the released program made', () => {
     expect(listed).toContainEqual(expect.objectContaining({ datasetId, misreadUnits: [expect.anything()] }));
   });
 
-  test('a released owner sells through updated services', async () => sell(rita, nina, await draft(rita)));
+  test('an owner on the old version sells through updated services', async () => sell(rita, nina, await draft(rita)));
 
-  test('a new buyer buys a listed dataset, while a released member reads the catalogue and the open requests', async () => {
+  test('a current buyer buys a listed dataset, while a member on the old version reads the catalogue and open requests', async () => {
     const ada = memberAt(join(folder, 'Ada'), current);
     const { datasetId } = await draft(nina);
     const { listingId } = await nina.types('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery');
@@ -153,7 +153,7 @@ describe('on a network that the released program made', () => {
   });
 });
 
-test('a released member joins a network that this program made, and publishes a request there', async () => {
+test('a member on the second preview joins a network that the current version created, and publishes a request', async () => {
   const network = join(folder, 'network');
   await createStoryNetwork(folder, passphrase);
   await start(network, current);

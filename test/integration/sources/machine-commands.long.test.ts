@@ -117,7 +117,7 @@ test('an OPC UA source keeps its readings when its password and certificate chan
   output += program.transcript();
 });
 
-test('a question names the command that mends it, and the series goes on under another topic', async () => {
+test("a source's question suggests the command that resolves it, and the series continues under another topic", async () => {
   const broker = await startBroker();
   const sending = setInterval(() => {
     for (const topic of ['-yard/tank', '-yard/well']) void broker.publish(topic, '{"value":41.5,"quality":"K7"}');

@@ -109,7 +109,7 @@ const birthOf = (metric: string) =>
   sparkplug({ seq: 0, timestamp: Date.now(), metrics: [{ name: metric, alias: 1, datatype: types.double, double: 1, ...unit('Hz') }] });
 const dataOf = (seq: number, double: number) => sparkplug({ seq, timestamp: Date.now(), metrics: [{ alias: 1, double }] });
 
-test('is back soon after a long outage, records the gap, and warns of a missed birth until it may ask for one', async () => {
+test('reconnects soon after a long outage, records the gap, and warns of a missed birth until it may request a rebirth', async () => {
   const { broker, scene, url, device, view, values, live } = await openPlant('persistence false');
   await scene.call('source.add', { name, url });
   await live('probe');
@@ -266,7 +266,7 @@ test('names the step that fails, with passwords and client certificates', async 
   expect(await stepOf(full)).toBe('certificate');
 });
 
-test('loses no timed message through kills, a restart and a new certificate, and dates no late one', async () => {
+test('loses no timestamped message through kills, a restart and a new certificate, and timestamps no late message', async () => {
   const { broker, url } = await newBroker(withTls('broker'));
   const scene = await newScene();
   await scene.call('source.add', { name, url, access: { ...login, fingerprint: fingerprintOf('broker') } });
@@ -299,7 +299,7 @@ test('loses no timed message through kills, a restart and a new certificate, and
   expect(await failedStep()).toBeNull();
 });
 
-test('dates no message of a long backlog with MQTT 3.1.1', async () => {
+test('does not give messages in a long backlog their arrival time with MQTT 3.1.1', async () => {
   const broker = await startMosquitto(['allow_anonymous true', 'max_queued_messages 0']);
   const scene = await newScene();
   const client = await connectAsync(`mqtt://127.0.0.1:${broker.port}`, { reconnectPeriod: 0 });

@@ -71,7 +71,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('a wrong password is reported, and the right one brings the past and the present', async () => {
+test('a wrong password is reported, and the right password delivers historical and live readings', async () => {
   await scene.call('source.add', { name, url: url(), access: login('wrong'), picks, historyFromMs: firstMs });
   await meets('MACHINE_LOGIN_REFUSED');
   await scene.call('source.change', { name, access: login() });
@@ -93,7 +93,7 @@ test('the history fills the gap of a server that restarts with other namespace n
   await meets(undefined);
 });
 
-test('no value holds while the server stalls', async () => {
+test('the last value is not carried forward while the server stalls', async () => {
   const held = async () => (await (await scene.sources().journalOf(name)).read(['Press.Target'], 0, Date.now()))[0]?.held ?? [];
   await expect.poll(held, patiently).not.toEqual([]);
   server.signal('SIGSTOP');

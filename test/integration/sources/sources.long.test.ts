@@ -128,7 +128,7 @@ test('a disk that takes no more bytes gives 503, and the journal goes on afterwa
   expect((await scene.read('plant', 'm.v')).map(([, value]) => Number(value))).toEqual([...Array(20).keys()]);
 });
 
-test('a file that leaves a doubt waits for its preset, while other files are read', async () => {
+test('an ambiguous file waits for a preset, while other files are read', async () => {
   const folder = join(scene.home, 'logger');
   mkdirSync(folder);
   const local = join(folder, 'local.csv');

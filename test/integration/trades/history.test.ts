@@ -118,7 +118,7 @@ test('lists and exports stored events while the chain is away, and says how old 
   expect(readFileSync(join(folder, 'old.csv'), 'utf8')).toMatch(/^time,.*,fields,This file was made offline/);
 });
 
-test('tells a busy node and an unread history from an offline network', () => {
+test('distinguishes a busy node and a history that is not read yet from an offline network', () => {
   const old = { block: 5, blockSeconds: 1, checkedAtMs: 7, isCurrent: false, trouble: null, reading: null, failure: null, answeredAtMs: 7 };
   expect(freshnessOf({ ...old, trouble: 'busy' }, false).state).toBe('busy');
   for (const checkedAtMs of [7, null]) expect(freshnessOf({ ...old, checkedAtMs }, false).state).toBe('unknown');

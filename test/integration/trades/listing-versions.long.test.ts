@@ -163,13 +163,13 @@ test('a new subscription gets the periods that were paid before a column was add
   expect(linesOf('second')).toEqual(['heat (Cel),force (N)', '1,', '2,2']);
 });
 
-test('a removed column keeps its values, and another unit gets another column', async () => {
+test('a removed column keeps its values in the table, and a changed unit gets a new column', async () => {
   await sellHour(3, [heatInKelvin]);
   await buyOneAndStop('third');
   expect(linesOf('third')).toEqual(threeHours);
 });
 
-test('a stopped subscription writes the periods of earlier subscriptions, and says where those of later ones are', async () => {
+test('a stopped subscription writes the periods of earlier subscriptions, and marks those that a later one bought', async () => {
   await buyer.close();
   buyer = await open(await net.reopen('buyer'));
   subscriptionId = (await buyer.call('subscription.list', {}))[1]?.subscriptionId ?? '';
@@ -183,7 +183,7 @@ test('a stopped subscription writes the periods of earlier subscriptions, and sa
   ]);
 });
 
-test('a home from the phrase gets the periods of all versions, and pays nothing again', async () => {
+test('a home restored from the recovery phrase gets the periods of all listing versions without paying again', async () => {
   await restoreFromPhrase('restored');
   const view = await subscribe('restored');
   expect(view.notInTable).toBe(3);
@@ -194,7 +194,7 @@ test('a home from the phrase gets the periods of all versions, and pays nothing 
   await buyer.call('subscription.stop', { subscriptionId });
 });
 
-test('an offer that breaks its own version and is bought by hand stays out, with a warning and a notice', async () => {
+test('a manually bought offer that contradicts its listing version stays out of the table, with a warning and a notice', async () => {
   await sellHour(4, [heat, force], [heatInKelvin, force]);
   await subscribe('restored');
   const offered = async () => (await shown()).recent[4]?.offerId ?? '';
@@ -209,7 +209,7 @@ test('an offer that breaks its own version and is bought by hand stays out, with
 let datasetLink = '';
 const order = () => buyer.call('order.place', { listing: datasetLink, pseudonymIndex: 0, waitSeconds: 300 });
 
-test('a home from the phrase finds its paid order at the old price, and does not pay the new one', async () => {
+test('a home restored from the recovery phrase finds its paid order, and does not pay again at the new price', async () => {
   const dataset = { datasetId: await record(5, [heat]), keywords: [], admits: 'all' as const, checkOnDelivery: true };
   datasetLink = (await owner.call('listing.add', { ...dataset, price: String(PRICE) })).priced.link;
   const paid = await order();

@@ -69,7 +69,7 @@ test('a description cannot pass for a confirmed name', async () => {
   expect(await buyer.types('catalogue', 'orders')).toEqual([]);
 });
 
-test('the buyer of a rounded part sees the name before paying, and pays only for the demanded one', async () => {
+test("the buyer of a rounded part sees the owner's name before paying, and pays only if it is the required name", async () => {
   await getName(owner, ownerName, '--delegate', 'gateway');
   const { offerId } = await gateway.types('offer', 'make', requestId, partId);
   expect(await textOf(buyer, 'request', 'offers', requestId)).toContain(recorded);
@@ -116,7 +116,7 @@ test('a feed and its waiting subscriber see the names of each other', async () =
   expect(readFileSync(join(net.folder, 'datapackage.json'), 'utf8')).toContain(recorded);
 });
 
-test('no text of an unnamed owner begins a line of the terminal or the note', async () => {
+test('text from an unnamed owner cannot start a new line in the terminal or in the note', async () => {
   const file = join(net.folder, `${recorded}.csv`);
   const rows = Array.from({ length: 40 }, (_, row) => `2024-04-01T10:${10 + row}:00Z,${row},${row}\n`);
   writeFileSync(file, `time,Temperature (°C),"${recorded}"\n${rows.join('')}`);

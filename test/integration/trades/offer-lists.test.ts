@@ -154,7 +154,7 @@ test('reads only the changed offer after a new block', async () => {
   expect(whole).not.toHaveBeenCalled();
 });
 
-test('forgets a sale when the chain goes back', async () => {
+test('forgets a sale when the chain is rolled back', async () => {
   const before = await chain.provider.send('evm_snapshot', []);
   const offerId = await trade('paid');
   expect((await list(owner, { offerId })).total).toBe(1);

@@ -99,11 +99,11 @@ function markedWorkbook(): Buffer {
   });
 }
 
-describe('an offer of only what was asked', () => {
+describe('an offer of only the requested data', () => {
   let [datasetId, requestId, partId] = [] as unknown as [Hex, Hex, Hex];
   const claims = [{ fact: 'greatest', atMost: '100' }];
 
-  test('is matched and described before anything is made', async () => {
+  test('is matched and described before the part is created', async () => {
     const dataset = await imported(`${MARK} plant.xlsx`, markedWorkbook());
     const others = [`Other sheets: "${MARK} prices".`, 'Title lines, remarks and totals: 1.'];
     expect(dataset.report.beyond.map(english)).toEqual(others);
@@ -137,7 +137,7 @@ describe('an offer of only what was asked', () => {
     expect((await call('dataset.list', {})).total).toBe(1);
   });
 
-  test('lets no mark from other columns, rows, sheets, title lines or the name of the file leave the owner', async () => {
+  test('reveals nothing from other columns, rows, sheets, title lines or the file name', async () => {
     const offer = await call('offer.make', { requestId, datasetId, columns: null, part: {}, preview: 'rows' });
     const { offerId } = offer;
     partId = offer.datasetId as Hex;
@@ -404,7 +404,7 @@ describe('the commands', () => {
     expect(whole.errors).toMatch(/not requested: "speed".*"fan.csv".*"secret".*--only-asked/s);
   });
 
-  test('leave no trace of a cut that is killed, and cut again', async () => {
+  test('leave no files if they are killed while creating a part, and can create it again', async () => {
     const args = [
       'dataset',
       'cut',

@@ -78,7 +78,7 @@ test('a command cancels an offer with its upload, and a failed command queues no
   expect(await owner.call('queue.list', {})).toEqual([]);
 });
 
-test('a cancellation that meets the signature fails if the step is sent, and succeeds only if it is not', async () => {
+test('cancelling during signing fails if the transaction is sent, and succeeds only if it is not sent', async () => {
   const datasetId = await importReadings('Kiln');
   await owner.call('dataset.publish', { datasetId, acceptUnsealed: true });
   const offerHeld = holdBeforeSigning(owner);
@@ -115,7 +115,7 @@ test('a command whose listing is signed but unsent says so, and its retry makes 
   expect((await owner.call('listing.mine', { datasetId })).items).toMatchObject([{ priced: { version: 1 } }]);
 });
 
-test('a listing is either cancelled or taken for sending, and one from a backup is not sent', async () => {
+test('a queued listing is either cancelled or sent, never both, and one restored from a backup is not sent', async () => {
   const request = { ...listing, datasetId: await importReadings('Press'), acceptUnsealed: true };
   const entry = await owner.call('queue.listing', request);
   await owner.call('queue.cancel', entry);

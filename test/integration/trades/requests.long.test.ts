@@ -89,7 +89,7 @@ beforeAll(async () => {
 });
 afterAll(() => net.end());
 
-test('tells an owner once about a new request that its data meets, and not about forged words', async () => {
+test('notifies an owner once of a new request that its data meets, but not of one with a forged description', async () => {
   const poll = await noticesOf(owner);
   ids.mild = await published(atMost('Mild', '30'), 5);
   const perform = net.buyer.outbox.perform.bind(net.buyer.outbox);
@@ -180,7 +180,7 @@ test('shows requests offline, from the index or else from the copies of a releas
   expect(await seenOffline()).toEqual(['Mild']);
 });
 
-test('`requirement open` reports forged words in their place, and leaves no copies', async () => {
+test('`requirement open` reports a forged description in place of its request, and stores no copies', async () => {
   expect(await types('owner', 'requirement open', 1)).toMatchObject([
     { requestId: ids.warm, price: '1' },
     { requestId: ids.mild },

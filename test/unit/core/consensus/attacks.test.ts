@@ -135,7 +135,7 @@ const a = blockOf(1, 1);
 const b = blockOf(2, 1, 1);
 const c = blockOf(3, 1, 2);
 
-describe('V1: NEW-VIEW', () => {
+describe('checking a NEW-VIEW message (rule V1)', () => {
   const lock = prove('prepare', a, 0);
   const honest = quorumOf(committee).map((member) => viewChange(committee, member, 1, null, lock));
 
@@ -177,7 +177,7 @@ describe('V1: NEW-VIEW', () => {
   });
 });
 
-describe('V2: votes and locks', () => {
+describe('votes and locks (rule V2)', () => {
   test('after sending a VIEW-CHANGE, a member signs nothing in a lower view, even after a restart', () => {
     const victim = new Victim().addPendingWork().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: body }) => body.newView)).toEqual([1]);
@@ -305,7 +305,7 @@ test('answers polls only with blocks of the current view, at a limited rate', ()
   expect(offered).toEqual(Array.from({ length: 4 }, () => a.hash));
 });
 
-describe('V3: joining a view change', () => {
+describe('joining a view change (rule V3)', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
@@ -339,7 +339,7 @@ describe('V3: joining a view change', () => {
   });
 });
 
-describe('V4: the view timer', () => {
+describe('the view timer (rule V4)', () => {
   test('does not run without pending work', () => {
     expect(new Victim().wait(60_000).machine.status.view).toBe(0);
   });

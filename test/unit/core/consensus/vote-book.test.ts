@@ -30,7 +30,7 @@ describe('vote book', () => {
     expect(votes.vote({ ...ballot, view: 1, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('refuses votes and proposals in lower views after it has signed a VIEW-CHANGE (V2)', () => {
+  test('refuses votes and proposals in lower views after it has signed a VIEW-CHANGE (rule V2)', () => {
     const votes = book();
     expect(votes.signViewChange(3, 0, genesisHash, null).outcome).toBe('new');
     for (const phase of ['prepare', 'commit'] as const)
@@ -44,7 +44,7 @@ describe('vote book', () => {
     expect(votes.propose(1, 3, hashOf(2)).outcome).toBe('refused');
   });
 
-  test('signs a VIEW-CHANGE only for a view above the current one (V1)', () => {
+  test('signs a VIEW-CHANGE only for a view above the current one (rule V1)', () => {
     const votes = book();
     votes.vote({ phase: 'commit', height: 1, view: 2, blockHash: hashOf(1) });
     expect(votes.signViewChange(2, 0, genesisHash, null).outcome).toBe('refused');

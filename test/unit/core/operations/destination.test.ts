@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parseBucketAddress, requireLocalPath } from '../../../../core/operations/destination.ts';
 
 test.each(['postgres://carl:secret@host', 'jdbc:mysql://carl:secret@host', 's3:/secret', 'file:///secret', 'carl:secret:@host'])(
-  'refuses %s without repeating it',
+  'refuses %s without quoting it in the error',
   (text) => expect(() => requireLocalPath(text)).toThrow(/^Vouchsafe cannot write(?!.*secret)/),
 );
 

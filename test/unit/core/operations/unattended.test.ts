@@ -10,13 +10,13 @@ import {
   withSample,
 } from '../../../../core/operations/unattended.ts';
 
-test('a quota warns from 80 %, and an unknown quota never does', () => {
+test('warns when 80 % of a quota is used, but never if the quota is unknown', () => {
   const use = { totalBytesMax: 1000, ownerBytesMax: 100, ciphertextBytes: 799, largestOwnerBytes: 80 };
   expect(nearlyUsedQuotas(use)).toEqual([{ quota: 'owner', usedBytes: 80, bytesMax: 100 }]);
   expect(nearlyUsedQuotas({ ...use, ciphertextBytes: 800, ownerBytesMax: 0 })).toMatchObject([{ quota: 'total' }]);
 });
 
-test('the last day joins the samples of an outage, leaves gaps, and forgets older times', () => {
+test('the 24-hour history merges samples into outages, shows gaps without samples, and drops older samples', () => {
   const node = { kind: 'proxy', number: 2 } as const;
   const pkg = { kind: 'pkg', number: 1 } as const;
   const seen = { 0: [], 10: [], 20: [node], 30: [pkg, node], 40: [], 500: [node], 510: [node] };
@@ -30,7 +30,7 @@ test('the last day joins the samples of an outage, leaves gaps, and forgets olde
   expect(withSample(spans, [], dayMs + 100, 50).map(({ fromMs }) => fromMs)).toEqual([500, dayMs + 100]);
 });
 
-test('the counts of the hours add up to the transactions of the day', () => {
+test('the hourly transaction counts add up to the total of the day', () => {
   const rates = [...new Array<null>(114).fill(null), ...[2, 0, 15, 0, 0, 1].map((count) => count / 720)];
   expect(countsByHour(rates)).toEqual([...new Array<null>(22).fill(null), 2, 16]);
 });

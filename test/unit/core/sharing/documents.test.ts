@@ -16,33 +16,33 @@ function homeWith(...names: string[]): MemoryDocuments {
 
 const ofDataset = ['copied-ab', 'dataset-ab', 'deleting-ab', 'lineage-ab', 'preview-sent-ab', 'renewed-ab', 'terms-of-ab'];
 
-test('a removed dataset leaves what its offers, parts and copies need', async () => {
+test('removing a dataset keeps the documents that its offers, parts and copies need', async () => {
   const documents = homeWith(...ofDataset);
   await removeRecord(documents, datasetDocument('0xab'));
   expect(await documents.list('')).toEqual(['copied-ab', 'deleting-ab', 'lineage-ab', 'preview-sent-ab', 'terms-of-ab']);
 });
 
-test('an unused dataset takes its lineage, terms and previews along, and nothing of another dataset', async () => {
+test('removing an unused dataset also removes its lineage, terms and previews, but nothing of another dataset', async () => {
   const documents = homeWith(...ofDataset, 'terms-of-abcd', 'unknown-ab');
   await removeRecord(documents, datasetDocument('0xab'), { isUnused: true });
   expect(await documents.list('')).toEqual(['copied-ab', 'deleting-ab', 'terms-of-abcd', 'unknown-ab']);
 });
 
-test('a forgotten purchase leaves no column mapping for the next offer with its id, and its record goes last', async () => {
+test('removing a purchase deletes its column mapping too, and deletes the purchase record last', async () => {
   const documents = homeWith('answer-1', 'bought-1', 'origin-1', 'read-offer-1');
   const remove = vi.spyOn(documents, 'remove');
   await removeRecord(documents, boughtDocument('1'));
   expect(remove.mock.calls.map(([{ name }]) => name)).toEqual(['answer-1', 'origin-1', 'bought-1']);
 });
 
-test('an id is not mistaken for a longer one', async () => {
+test('an id does not match a longer id that starts with it', async () => {
   const documents = homeWith('bought-1234', 'offer-1');
   expect(await hasDocument(documents, boughtDocument('1'))).toBe(false);
   const home = { documents, network: { markets: [{}] } } as unknown as FirstHome;
   expect([await owns(home, { offerId: '1' }), await owns(home, { offerId: '1234' })]).toEqual([true, false]);
 });
 
-test('a home writes only declared kinds', async () => {
+test('a home refuses to write a document of an undeclared kind', async () => {
   const write = vi.fn(async () => undefined);
   const documents = homeDocuments({ write, read: vi.fn(), remove: vi.fn(), list: vi.fn() });
   await expect(documents.save({ name: 'notes-1', schema: z.unknown() }, {})).rejects.toThrow('declared kind');

@@ -112,7 +112,7 @@ describe('a checkpoint and an agreement', () => {
   const codeWith = (chain: object, fields: object) =>
     codeOf(signedAnyway({ ...tradeNetwork, chain: { ...network.chain, ...chain }, ...fields }));
 
-  test('need an own chain and an external chain', () => {
+  test("a checkpoint needs the network's own chain, and an agreement needs an external chain", () => {
     const checkpoint = { height: 7, hash: repeated('0a', 32) };
     expect(codeWith({ genesisHash }, { checkpoint })).toBe('read');
     expect(codeWith({}, { checkpoint })).toBe('NETWORK_FILE_MALFORMED');
@@ -120,7 +120,7 @@ describe('a checkpoint and an agreement', () => {
     expect(codeWith({ genesisHash, rpcUrls }, { agreement: 3 })).toBe('NETWORK_FILE_MALFORMED');
   });
 
-  test('an agreement is 1, or a majority of different nodes', () => {
+  test('the number of nodes that must agree is 1, or a majority of distinct nodes', () => {
     expect([0, 1, 2, 3, 4, 5].filter((agreement) => codeWith({ rpcUrls }, { agreement }) === 'read')).toEqual([1, 3, 4]);
     expect(codeWith({ rpcUrls: [rpcUrls[0], `${rpcUrls[0]}/`] }, { agreement: 2 })).toBe('NETWORK_FILE_MALFORMED');
   });

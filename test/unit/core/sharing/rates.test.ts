@@ -9,7 +9,7 @@ const set = (rates: Rates | undefined, from: string, value: string, currency = '
 const rates = set(set(undefined, '2026-03-15', '2.5'), '2026-03-01', '1');
 const worth = (coins: string, time = '2026-03-01', of = rates) => worthOf(of, parseCoins(coins) as bigint, at(time));
 
-test('a rate begins at midnight UTC, and earlier trades have no amount', () => {
+test('a rate applies from midnight UTC, and earlier trades have no value in money', () => {
   const times = ['2026-02-28T23:59:59Z', '2026-03-01T00:00:00Z', '2026-03-14T23:59:59Z', '2026-03-15T00:00:00Z'];
   expect(times.map((time) => worth('2', time))).toEqual([null, '2.00', '2.00', '5.00']);
 });
@@ -28,7 +28,7 @@ test('rounds half away from zero to the smallest unit of the currency, and keeps
   expect(['JPY', 'KWD'].map((code) => worth('1', '2026-03-01', set(undefined, '2026-03-01', '2.5', code)))).toEqual(['3', '2.500']);
 });
 
-test('a sum is unknown if one amount is', () => {
+test('a sum is unknown if any of its amounts is unknown', () => {
   expect([sumOfMoney(['0.10', '-0.35'], 2), sumOfMoney(['0.10', null], 2)]).toEqual(['-0.25', null]);
 });
 

@@ -23,7 +23,7 @@ test.each([null, false, 0])('polls until it finds %s', async (found) => {
   expect(pauses).toEqual([5, 5]);
 });
 
-test('doubles the pause up to its limit, and looks once more after the last pause', async () => {
+test('doubles the delay up to its limit, and polls once more after the last delay', async () => {
   const attempt = vi.fn(async () => undefined);
   expect(await poll(attempt, { everyMs: 10, mostMs: 30, forMs: 80 })).toBeUndefined();
   expect(pauses).toEqual([10, 20, 30, 30]);
@@ -45,13 +45,13 @@ function failing(...messages: string[]) {
   });
 }
 
-test('retries a passing error until the step succeeds, even without a result', async () => {
+test('retries after a transient error until the step succeeds, even without a result', async () => {
   const step = failing('busy', 'busy');
   await retry(step, isBusy, { everyMs: 1 });
   expect(step).toHaveBeenCalledTimes(3);
 });
 
-test('throws another error at once, and the last passing error when the time is over', async () => {
+test('throws other errors at once, and throws the last transient error at the timeout', async () => {
   await expect(retry(failing('broken'), isBusy, { everyMs: 1 })).rejects.toThrow('broken');
   expect(pauses).toEqual([]);
   await expect(retry(failing('busy 1', 'busy 2', 'busy 3', 'busy 4'), isBusy, { everyMs: 5, forMs: 10 })).rejects.toThrow('busy 3');

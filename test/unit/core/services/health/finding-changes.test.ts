@@ -11,7 +11,7 @@ function see(tracked: FindingChanges, checks: number, ...findings: Finding[]): s
   return Array.from({ length: checks }).flatMap(() => tracked.after(findings).map(({ state, cause }) => `${state} ${cause}`));
 }
 
-test('announces what lasts and its end, but no short outage, no new figure, and nothing twice after a restart', () => {
+test('announces a lasting problem and its end, but not a short outage, a changed figure, or a repeat after a restart', () => {
   const tracked = new FindingChanges();
   expect([...see(tracked, 2, offline), ...see(tracked, 1), ...see(tracked, 2, offline)]).toEqual([]);
   expect(see(tracked, 3, clock())).toEqual(['warning clock']);
@@ -27,13 +27,13 @@ test('announces a second outage beside the first', () => {
   expect(see(tracked, 9, validator, findingOf(problems.storageOffline, 'warning'))).toEqual(['warning service-offline']);
 });
 
-test('does not take a dead chain for the end of a wait', () => {
+test('does not report a wait as ended just because the chain is down', () => {
   const tracked = new FindingChanges();
   see(tracked, 3, findingOf(problems.waiting(90), 'warning'));
   expect(see(tracked, 9, findingOf(problems.noBlocks, 'critical'))).toEqual(['critical no-blocks']);
 });
 
-test('does not take silence for a repair', () => {
+test('does not report a problem as fixed when the service stops responding', () => {
   const tracked = new FindingChanges();
   see(tracked, 3, clock());
   expect(see(tracked, 9, offline)).toEqual(['warning company-offline']);

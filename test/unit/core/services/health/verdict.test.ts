@@ -189,7 +189,7 @@ test.each<CopyStatus | null>([null, { ...complete, missing: 1 }, { ...complete, 
   },
 );
 
-test('a network that does not answer gives no yes', () => {
+test('does not say that a company may pause if the network does not respond', () => {
   const { survey, adviceFor } = scene('bcde', 'bcde');
   survey.groups = [];
   expect(adviceFor('a')).toMatch(/^no: .*make new blocks.*chain endpoint/);
@@ -215,7 +215,7 @@ test('no copy is known to be missing only if the storage node has read every wor
   expect(companies().map(({ missingCopies }) => missingCopies)).toEqual([0, null, 0, null]);
 });
 
-test('a healthy network has services to spare, and only its development keys to mend', () => {
+test('a healthy network has spare services, and only a warning about its development keys', () => {
   expect(scene('abcd').health()).toMatchObject({
     trading: 'possible',
     waitedSeconds: 0,
@@ -236,7 +236,7 @@ test.each<[Fault, string, string]>([
   [{ storage: 'disk' }, 'storage-full', 'no-storage'],
   [{ storage: 'quota' }, 'storage-full', 'no-storage'],
   [{ storage: 'bucket' }, 'service-blocked', 'no-storage'],
-])('a company that answers with %j does not count', (fault, code, outcome) => {
+])('a company that responds with %j does not count as working', (fault, code, outcome) => {
   for (const names of ['abc', 'abcd']) {
     const { adviceFor, health, codes, companies } = scene(names, '', { b: fault });
     expect(adviceFor('a')).toMatch(/^no: Without your/);

@@ -150,6 +150,6 @@ test.each([
   ['does not run here', async () => (await freePorts(1))[0]],
   ['does not run there (status 502)', () => serveNode('127.0.0.1', answerWithPage(502))],
   ['has renewed its certificates', () => serve(issueCertificate(makeAuthority(), '127.0.0.1'))],
-])('has no sentence for IT if the network %s', async (words, start) => {
+])('gives no advice for the IT department if the network %s', async (words, start) => {
   expect(await testAt(`127.0.0.1:${await start()}`)).toMatchObject({ cause: 'server', why: expect.stringContaining(words), forIt: null });
 });

@@ -18,7 +18,7 @@ test.each<[string, Partial<MemberEntry>[][], string[]]>([
   expect(endorsementsIn(lists).flatMap(({ companies }) => companies)).toEqual(expected);
 });
 
-test("warns of another key under a member's name", () => {
+test("warns if a different key uses a member's name", () => {
   const double = { ...mia, name: '\u041cia', applicantKey: repeated('22', 32) };
   const words = (members: MemberEntry[], known: MemberEntry[]) => english(keepingWords(endorsementsIn([{ company: 'A', members }]), known));
   expect(words([double], [mia])).toContain('with another key');

@@ -64,7 +64,7 @@ const machine = (name: string, listingId = hex(32)): OfferedMachine => ({
 });
 
 describe('the file', () => {
-  test('is read with or without an admission, also as a file to join with', () => {
+  test('can be read with or without an admission, and also serves to join the network', () => {
     const admission = { secret: hex(32), authority: hex(20), expiresAtMs: 1 };
     const text = fleetInvitationText({ ...invitation, admission });
     expect(readFleetInvitation(text)).toMatchObject({ ...names, template, admission });
@@ -107,7 +107,7 @@ describe('the file', () => {
     expect(new Set(keys).size).toBe(3);
   });
 
-  test('a mandate fits one delegate, one key and one maker', () => {
+  test("a customer's authorization of a delegate is valid only for that delegate, invitation key and maker", () => {
     const mandate = signFleetMandate(acme, fleet, gateway);
     expect(customerOf(fleet, gateway, mandate)).toBe(acme.address);
     expect(customerOf(fleet, eve.address, mandate)).not.toBe(acme.address);
@@ -130,7 +130,7 @@ const answer: MakerLetter = {
 describe('letters', () => {
   const letter: CustomerLetter = { version: 1, machines: [machine('press1')] };
 
-  test("a customer's opens only for the maker, and only under its author", async () => {
+  test("a customer's letter can be decrypted only by the maker, and only with its author's address", async () => {
     const box = await sealCustomerLetter(random, fleet, acme.address, letter);
     expect(await openCustomerLetter(maker, key, acme.address, box)).toEqual(letter);
     expect(await openCustomerLetter(maker, key, eve.address, box)).toBeNull();
@@ -138,18 +138,18 @@ describe('letters', () => {
     expect(await openCustomerLetter(maker, key, acme.address, new Uint8Array(80).fill(9))).toBeNull();
   });
 
-  test("the maker's opens with the file", async () => {
+  test("the maker's letter can be decrypted only with the key in the invitation", async () => {
     const box = await sealMakerLetter(random, fleet, answer);
     expect([await openMakerLetter(fleet, box), await openMakerLetter({ ...fleet, key: hex(32) }, box)]).toEqual([answer, null]);
   });
 
-  test("a machine's name stays inside its customer", () => {
+  test('a machine name must be short, and must not contain a slash or invisible characters', () => {
     expect(['press 1', 'Presse-ä', '', ' a', 'a/b', 'a\nb', 'a\u202e', 'a\u3164', 'a\ud800', 'a'.repeat(25)].filter(isMachineName)).toEqual(
       ['press 1', 'Presse-ä'],
     );
   });
 
-  test('a later letter only appends optional columns, and undoes no withdrawal', () => {
+  test('a later letter can only append optional columns to the template, and cannot undo a withdrawal', () => {
     const adopted = (change: Partial<Template>) => adoptLetter(answer, { ...answer, template: { ...template, ...change } }).template;
     expect(adopted({ columns: [heat, oil] }).columns).toEqual([heat, oil]);
     const refused: Partial<Template>[] = [
@@ -167,7 +167,7 @@ describe('letters', () => {
 describe('rules', () => {
   const unbound = { bound: null, secondUses: [] };
 
-  test('the first pseudonym binds for good', () => {
+  test('an invitation belongs permanently to the first pseudonym that uses it', () => {
     const bound = bind(unbound, [acme.address, acme.address]);
     const tried = bind(bound, [eve.address]);
     expect([bind(unbound, []), bound]).toEqual([unbound, { bound: acme.address, secondUses: [] }]);
@@ -175,13 +175,13 @@ describe('rules', () => {
     expect([isShutOut(unbound, eve.address), isShutOut(tried, acme.address), isShutOut(tried, eve.address)]).toEqual([false, false, true]);
   });
 
-  test('two at once bind nothing, also after the nodes hide one', () => {
+  test('if two pseudonyms use an invitation at once, neither gets it, even if the nodes later hide one', () => {
     const contested = bind(unbound, [eve.address, acme.address]);
     expect(bind(contested, [eve.address])).toEqual({ bound: null, secondUses: [eve.address, acme.address] });
     expect(isShutOut(contested, acme.address)).toBe(true);
   });
 
-  test('a machine gets a place within the limit, and continues its own name', () => {
+  test('a new machine is admitted only within the limit, and a known machine can continue under its name', () => {
     const listings = [hex(32), hex(32)];
     const place = { name: 'press1', listings, isRemoved: false, isHeld: false };
     const other = { ...place, name: 'press2' };
@@ -194,7 +194,7 @@ describe('rules', () => {
     expect(placeRefusal(machine('press1'), [{ ...place, listings: Array(MACHINE_FEEDS_MAX).fill(hex(32)) }], 2)).toBe('limit');
   });
 
-  test("only the author's free, sealed, fitting listing with the invitation's terms joins", () => {
+  test("a listing joins only if it is the sender's own, is free and sealed, and matches the template and terms", () => {
     const columns = [{ title: 'time', unit: '', kind: 'time' }, heat];
     const good = {
       price: '0',
@@ -226,14 +226,14 @@ describe('suggestions', () => {
   const suggest = (name: string) =>
     suggestMatching([heat, oil], all, { name, source: 'hall' }, [{ name: 'press1', source: 'hall', columns }]);
 
-  test("one machine's series, units and declined columns serve the next", () => {
+  test("suggests one machine's series, units and declined columns for the next machine", () => {
     expect(suggest('press2')).toEqual([
       { title: 'heat', series: 'press2.t', unit: '[degF]', origin: 'earlier' },
       { title: 'oil', series: null, origin: 'earlier' },
     ]);
   });
 
-  test("a series that only the maker's title finds is marked", () => {
+  test("marks a suggested series that matches only by the maker's column title", () => {
     expect(suggest('press3')).toEqual([
       { title: 'heat', series: 'press3.heat', origin: 'name' },
       { title: 'oil', series: 'press3.oil', origin: 'name' },

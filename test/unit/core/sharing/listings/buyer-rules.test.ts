@@ -81,18 +81,18 @@ test('publishes the next request three days early, on a new market, and after an
   expect([nextDeadline(on(26)), nextDeadline(on(88))]).toEqual([54 * DAY, 107 * DAY]);
 });
 
-test('asks once more after the end if the last period is missing', () => {
+test("publishes one more request after the subscription's end if the last period is missing", () => {
   expect(requestStep(on(106, [88, 107]))).toBeNull();
   expect([requestStep(on(160, [88, 107])), nextDeadline(on(160))]).toEqual([publish, 167 * DAY]);
   expect([requestStep(on(168, [88, 107], [160, 167])), isOver(on(168, [88, 107], [160, 167]))]).toEqual([null, true]);
 });
 
-test('replaces a request that is too long only after the clock is right again', () => {
+test('replaces a request whose deadline is too far ahead only after the clock is corrected', () => {
   expect(requestStep(on(10, [0, 38]))).toBeNull();
   expect(requestStep(on(0, [0, 38]))).toEqual(publish);
 });
 
-test('a stop closes the open requests, and first publishes one if none is open', () => {
+test('stopping a subscription closes its open requests, and first publishes a request if none is open', () => {
   expect(requestStep(stopped(on(27, [0, 28], [26, 54])))).toMatchObject({ kind: 'close', request: { requestId: '0x26' } });
   expect(requestStep(on(27, [0, 28], [26, 27, { isClosed: true }]))).toMatchObject({ kind: 'close', request: { requestId: '0x0' } });
   expect(requestStep(stopped(on(40, [0, 28])))).toEqual(publish);
@@ -104,13 +104,13 @@ test('a later subscription of the feed stops the earlier one', () => {
   expect(requestStep(on(40, [0, 28], [30, 58, { subscriptionId: id('07') }]))).toBeNull();
 });
 
-test('a change on the chain binds a home that does not know it', () => {
+test('limits that were changed on the chain also apply to a home that has not stored them', () => {
   const changed = { revision: 2, last: 50, budget: 20n };
   const standing = on(2, [0, 28], [1, 29, { limits: changed }]);
   expect([limitsOf(standing), requestStep(standing)]).toEqual([changed, null]);
 });
 
-test.for([null, 10n, BUDGET_MAX])('only the buyer reads the budget %s in a request', (budget) => {
+test.for([null, 10n, BUDGET_MAX])('only the buyer can read the budget %s in a request', (budget) => {
   const random = seededRandom('limits');
   const key = random.bytes(32);
   const [first, second] = [1, 2].map(() => JSON.stringify({ limits: limitsField(random, key, { ...limits, budget }) })) as [string, string];
@@ -137,14 +137,14 @@ function objects(offer: object, words: object = {}, listed: object = {}): boolea
   return refusalOfOrdered({ owner: id('03'), datasetId: id('08'), words: described, ...offer }, ordered) !== null;
 }
 
-test("an order buys only the listing's owner, dataset, terms and preview", () => {
+test('an order refuses an offer whose owner, dataset, terms or preview differ from the listing', () => {
   expect(objects({})).toBe(false);
   expect([objects({ owner: id('ff') }), objects({ datasetId: id('ff') })]).toEqual([true, true]);
   const previews = [null, { ...listing.preview, hash: id('ff') }, { ...listing.preview, version: 2 }].map((preview) => ({ preview }));
   expect([{ terms: null }, { terms: id('ff') }, ...previews].filter((words) => !objects({}, words))).toEqual([]);
 });
 
-test("an order buys only the listing's rows and period", () => {
+test('an order refuses an offer whose row count or period differs from the listing', () => {
   const extents = [null, { rows: 39, period: listing.period }, { rows: 40, period: null }];
   expect(extents.filter((extent) => !objects({}, { extent }))).toEqual([]);
 });
@@ -165,7 +165,7 @@ const open: FeedOffer = {
   delivery: { version: 1, listing: id('02'), period: 0, from: 0, to: 1000 * DAY, columns: id('04'), units: [] },
 };
 
-test('orders and subscriptions buy no proof on a decoy column', () => {
+test('orders and subscriptions refuse an offer whose proof is about the wrong column', () => {
   expect(refusalOf(open, on(1, [0, 28]))).toBeNull();
   expect(decoys.filter((proved) => refusalOf({ ...open, proved }, on(1, [0, 28])) === null)).toEqual([]);
   expect([...decoys, 'none'].filter((columns) => !objects({}, { columns }))).toEqual([]);
@@ -189,7 +189,7 @@ test.for([
   expect(isSuccessor(versionOf(1, current), versionOf(2, next))).toBe(isAccepted);
 });
 
-test('a column that the listing leaves out must have the title of its condition', () => {
+test('a proved column that the listing does not show must have the title given in its condition', () => {
   const listed = { columns: promised.columns.slice(0, 1), moreColumns: 1 };
   const offered = [heat, { ...heat, title: 'decoy' }, { ...heat, position: 0 }, { ...heat, position: 2 }];
   expect(offered.map((column) => objects({}, { columns: [column] }, listed))).toEqual([false, true, true, true]);
@@ -215,11 +215,11 @@ test.for([
   ['was never fetched', { hasData: false, wasReceived: false, isServed: true }, true],
   ['was deleted', { hasData: false, wasReceived: true, isServed: true }, false],
   ['is gone at the nodes', { hasData: false, wasReceived: false, isServed: false }, false],
-] as const)('a repeated order, when the paid data %s', ([, paid, isAnswered]) => {
+] as const)('decides whether a repeated order gets a new offer when the paid data %s', ([, paid, isAnswered]) => {
   expect(offersAgain(paid)).toBe(isAnswered);
 });
 
-test('a used-up subscription holds its feed, and a stopped one does not', () => {
+test('a subscription with a used-up budget still counts as subscribed to its feed, but a stopped one does not', () => {
   const standing = on(1, [0, 28]);
   standing.books.noteOffer({ ...open, state: 'paid', price: limits.budget });
   const snapshot = { ...standing, refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps: new Map() };
@@ -227,7 +227,7 @@ test('a used-up subscription holds its feed, and a stopped one does not', () => 
   expect(holdsFeed({ ...snapshot, ...stopped(standing) })).toBe(false);
 });
 
-test('a table gets its own payments, and those of earlier subscriptions for its periods', () => {
+test('a table gets the periods that its subscription paid for, and those in its range that earlier ones paid for', () => {
   const standing = on(3, [0, 28, { subscriptionId: id('0a') }], [1, 29], [2, 30, { subscriptionId: id('0b') }]);
   const payers = { 1: id('0a'), 2: id('01'), 3: id('0b'), 100: id('0a'), 101: id('01') };
   for (const [period, subscriptionId] of Object.entries(payers)) {
@@ -267,13 +267,13 @@ test('even a stopped subscription warns once for each reason that keeps periods 
   ]);
 });
 
-test('publishes an accepted version at once, and waits while another computer is ahead', () => {
+test('publishes a request for an accepted version at once, but waits if another computer has accepted a newer one', () => {
   expect(requestStep({ ...on(1, [0, 28]), subscribed: { ...subscribed, version: 2 } })).toEqual(publish);
   expect(requestStep(on(40, [0, 28], [1, 29, { version: 2 }]))).toBeNull();
   expect(requestStep(stopped(on(2, [0, 28], [1, 29, { version: 2 }])))).toMatchObject({ kind: 'close' });
 });
 
-test('a feed that gets a price needs a budget, which its free periods do not use', () => {
+test('a free feed that gets a price needs a budget, and the earlier free periods do not count against it', () => {
   const standing = on(1, [0, 28]);
   standing.books.noteOffer({ ...open, state: 'paid' });
   const priced = { ...subscribed, price: 500n };

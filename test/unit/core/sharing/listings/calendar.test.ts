@@ -9,7 +9,7 @@ test.each([
   ['Mo.-Do. 6-12, 12.30-15; Fr: 6-12', 'Mon-Thu 06:00-12:00; Mon-Thu 12:30-15:00; Fri 06:00-12:00'],
   ['Sun-Tue, Thu 22-6', 'Mon,Tue,Thu,Sun 22:00-06:00'],
   ['daily 00:00-24:00', 'Mon-Sun 00:00-24:00'],
-])('reads %s, and its own spelling of it', (typed, text) => {
+])('parses %s, and parses its formatted form to the same shifts', (typed, text) => {
   const { shifts } = typedHours(typed);
   expect(shiftsText(shifts)).toBe(text);
   for (const language of ['en', 'de']) expect(typedHours(shiftsText(shifts, language)).shifts).toEqual(shifts);

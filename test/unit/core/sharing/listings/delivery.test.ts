@@ -34,7 +34,7 @@ test.each<[string, FilledColumn[]]>([
   expect(await matchesDelivery(tableOf(columns), delivery)).toBe(false);
 });
 
-test('the hash binds the units that the claim names', async () => {
+test('a delivery does not match if its claimed units differ from those in the column hash', async () => {
   expect(await matchesDelivery(tableOf([time, { ...heat, unit: 'K' }, state]), { ...delivery, units: ['K', ''] })).toBe(false);
   expect(await matchesDelivery(tableOf([time, heat]), { ...delivery, units: ['Cel'] })).toBe(false);
 });
@@ -43,7 +43,7 @@ test('the hash of the columns never changes', () => {
   expect(columnsHash([time, heat, state])).toBe('0x6da35cc9a3c0c12994a4768da76832cc28b241013da0fdaa8de0b7afe81e42ef');
 });
 
-test('reads only a claim of its own version', () => {
+test('ignores a delivery claim that is malformed or has another format version', () => {
   expect(deliveryIn(JSON.stringify({ delivery }))).toEqual(delivery);
   for (const words of ['', 'null', '{}', '{"delivery":1}', JSON.stringify({ delivery: { ...delivery, version: 2 } })])
     expect(deliveryIn(words)).toBeNull();

@@ -48,7 +48,7 @@ test.each<[string | null, Partial<Asking>, Partial<Promised>]>([
   ['O6', subscribed, { isFeed: true, replacedAtSeconds: 9 }],
   [null, { deadline: BigInt(100 + ORDER_SECONDS_MAX) }, {}],
   ['O7', { deadline: BigInt(101 + ORDER_SECONDS_MAX) }, {}],
-])('finds the broken rule %s in case %#', (rule, asked, listed) => {
+])('reports the rule that a request breaks (rule %s, case %#)', (rule, asked, listed) => {
   expect(brokenRule({ ...request, ...asked }, { ...promised, ...listed })).toBe(rule);
 });
 
@@ -59,17 +59,17 @@ test('answers no request after the newest was closed', () => {
   expect(answeredRequest([older, closed], 150n, (one) => one === older)).toBe(older);
 });
 
-test('limits the open offers of a buyer, and those that it leaves unsold', () => {
+test("limits a buyer's open offers, and the number of offers that the buyer may leave unbought", () => {
   expect([roomForOffers(0, false), roomForOffers(1, false), roomForOffers(1, true), roomForOffers(30, true)]).toEqual([1, 0, 23, 0]);
   expect([9, 10].map((unsold) => roomForOffers(0, false, ownerLimits, unsold))).toEqual([1, 0]);
 });
 
-test("a stalled subscription leaves room for one offer of a paying buyer's other feeds", () => {
+test('a paying buyer with a stalled subscription can still get one offer for each of its other feeds', () => {
   const room = (ofFeed: number, hasPaid: boolean) => roomForOffers(countedOffers(30, ofFeed), hasPaid);
   expect([room(0, true), room(1, true), room(0, false)]).toEqual([1, 0, 0]);
 });
 
-test('a share has room for one offer, until ten of its own have ended unsold', () => {
+test('a share may have one open offer, and none after ten of its offers have ended unsold', () => {
   expect([roomForShare(0, 0), roomForShare(1, 0), roomForShare(0, 9), roomForShare(0, 10)]).toEqual([1, 0, 1, 0]);
 });
 
@@ -98,7 +98,7 @@ const feed: Listing = {
   feed: { cadence: { periodSeconds: 3600, zone: null, every: null }, firstPeriod: 0, columns: columnsHash(columns) },
 };
 
-test('refuses a feed that shows other columns than its hash binds', () => {
+test('refuses a feed listing whose columns do not match its column hash', () => {
   expect(listingIn(JSON.stringify(feed))).toEqual(feed);
   for (const shown of [
     [time, column('pressure')],
@@ -114,7 +114,7 @@ test('proves the conditions on the listed columns, and on none of a later versio
   expect([promisedColumns(dataset, columns), promisedColumns(dataset, [time, column('humidity')])]).toEqual([[2], null]);
 });
 
-test('keeps a version only for a request that kept the rules while that version was the newest', () => {
+test('serves a replaced listing version only to a buyer who made a valid request while it was the newest (rule O6)', () => {
   const replaced = { ...promised, isFeed: true, replacedAtSeconds: 2000 };
   const at = (atSeconds: number, more: Partial<Asking> = {}) => ({ ...request, ...subscribed, atSeconds, ...more });
   const verdict = (...earlier: Asking[]) =>
@@ -123,11 +123,11 @@ test('keeps a version only for a request that kept the rules while that version 
   expect([verdict(), verdict(at(939)), verdict(at(2001)), verdict(at(1500, { price: 10n }))]).toEqual(['O6', 'O6', 'O6', 'O6']);
 });
 
-test('counts a buyer as one who has paid only up to the price that it has paid', () => {
+test('treats a buyer as a paying buyer only for prices up to the highest that it has paid', () => {
   expect([undefined, 10n, 50n, 51n].map((highest) => hasPaidFor(50n, highest))).toEqual([false, false, true, true]);
 });
 
-test('takes back the oldest offers for a waiting buyer, after an hour and only if that makes room', () => {
+test('takes back the oldest offers for a waiting buyer, only after an hour and if that frees enough deposit', () => {
   const now = 100_000;
   const open = [3601, 9000, 3600].map((age) => ({ age, atSeconds: now - age, deposit: 5n }));
   const ages = (lacking: bigint, more: Partial<Waiting> = {}) =>
@@ -137,7 +137,7 @@ test('takes back the oldest offers for a waiting buyer, after an hour and only i
   expect([after(86_399, false), after(86_400, false), after(3599, true), after(3600, true)]).toEqual([0, 1, 0, 1]);
 });
 
-test('reads links and orders, and nothing that only looks like one', () => {
+test('parses listing links and orders, and refuses malformed ones', () => {
   for (const name of [
     { listingId: listing, secret },
     { listingId: listing, secret: null },
@@ -158,6 +158,6 @@ test.each([
   expect(roundRange(least, greatest)).toEqual({ low, high });
 });
 
-test('names the quantity of a unit', () => {
+test('returns the physical quantity that a unit measures', () => {
   expect(['Cel', 'bar', 'kW.h', 'L/min', '%', ''].map(quantityName)).toEqual(['temperature', 'pressure', 'energy', 'flow', '%', null]);
 });

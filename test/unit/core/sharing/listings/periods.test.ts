@@ -5,7 +5,7 @@ import { cadenceSchema, closingTime, periodAt, periodRange } from '../../../../.
 const HOUR_MS = 3_600_000;
 const days = (zone: string) => ({ periodSeconds: 86_400, zone });
 
-test('a period holds its start, but not its end', () => {
+test('a period includes its start time, but not its end time', () => {
   const hourly = { periodSeconds: 3600, zone: null };
   expect([HOUR_MS - 1, HOUR_MS, 2 * HOUR_MS - 1].map((ms) => periodAt(hourly, ms))).toEqual([0, 1, 1]);
   expect(periodRange(hourly, 1)).toEqual({ fromMs: HOUR_MS, toMs: 2 * HOUR_MS });
@@ -29,7 +29,7 @@ test.each(['Europe/Berlin', 'America/Santiago', 'Pacific/Kiritimati', '-11:00'])
   }
 });
 
-test('refuses a cadence whose periods or rows do not fit', () => {
+test('refuses an invalid period length, time zone or row interval', () => {
   const isValid = (changes: object) => cadenceSchema.safeParse({ periodSeconds: 3600, zone: null, every: null, ...changes }).success;
   const every = (ms: number) => ({ every: { ms, take: 'mean' } });
   expect([{}, every(10_000), days('Europe/Berlin')].map(isValid)).toEqual([true, true, true]);
@@ -37,7 +37,7 @@ test('refuses a cadence whose periods or rows do not fit', () => {
   expect([...invalid, { ...days('Europe/Berlin'), ...every(2 * HOUR_MS) }].filter(isValid)).toEqual([]);
 });
 
-test('a period closes after its end and its grace, and without a later reading only after the wait', () => {
+test('a period closes after its end and the grace time, and waits longer if no later reading has arrived', () => {
   const rule = { graceMs: 10, waitMs: 100 };
   expect(closingTime({ toMs: 1000, quietSinceMs: 500, hasLater: true }, rule)).toBe(1000);
   expect(closingTime({ toMs: 1000, quietSinceMs: 999, hasLater: true }, rule)).toBe(1009);

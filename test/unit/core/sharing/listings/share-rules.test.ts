@@ -33,7 +33,7 @@ const otherKey = shareKey(owner, listingId, otherId);
 describe('a claim', () => {
   const mandate = signMandate(partner, key, delegate);
 
-  test('names the buyer, or the pseudonym that signed for it', () => {
+  test('identifies the buyer, or the pseudonym that authorized the buyer as its delegate', () => {
     expect(claimantOf(key, eve, shareClaim(shareId, key, eve))).toBe(eve);
     expect(claimantOf(key, delegate, shareClaim(shareId, key, delegate, mandate))).toBe(partner.address);
   });
@@ -44,14 +44,14 @@ describe('a claim', () => {
     expect(claimantOf(key, eve, shareClaim(shareId, otherKey, eve))).toBeNull();
   });
 
-  test('never names the partner with a replayed or malformed mandate', () => {
+  test("is not attributed to the partner if the delegate's authorization is replayed or malformed", () => {
     expect(claimantOf(key, eve, shareClaim(shareId, key, eve, mandate))).not.toBe(partner.address);
     expect(claimantOf(otherKey, delegate, shareClaim(otherId, otherKey, delegate, mandate))).not.toBe(partner.address);
     expect(claimantOf(key, eve, shareClaim(shareId, key, eve, `0x${'ff'.repeat(65)}`))).toBe(eve);
   });
 });
 
-test('a code has 80 bits that no edited key changes, binds share and address, and counts only in full', () => {
+test('a partner code depends on share and address, has 80 bits independent of the key, and must be typed in full', () => {
   const code = partnerCode(key, partner.address);
   expect(code).toMatch(/^([0-9A-F]{4}-){5}[0-9A-F]{4}$/);
   expect(partnerCode(otherKey, partner.address).slice(0, -4)).toBe(code.slice(0, -4));
@@ -60,7 +60,7 @@ test('a code has 80 bits that no edited key changes, binds share and address, an
   expect(['', code.slice(0, -1), code.slice(5)].filter((typed) => isSameCode(typed, code))).toEqual([]);
 });
 
-test('each rule keeps out what the others allow', () => {
+test('each share rule refuses a request that all other rules would allow', () => {
   const confirmed = { partner: partner.address, epoch: 'first' };
   const share = { shareId, with: 'Maker', createdAtMs: 0, firstVersion: 3, fromMs: null, untilMs: null, confirmed };
   const claimed = { share, claimant: partner.address, version: 3 };
@@ -74,7 +74,7 @@ test('each rule keeps out what the others allow', () => {
   expect(brokenShareRule({ ...claimed, version: 2 }, after(), 'first')).toBe('S5');
 });
 
-test('bounds leave out a period that they cut by a millisecond, also when the clocks change', () => {
+test('a share omits a period that exceeds its time range by a millisecond, even on a day when the clocks change', () => {
   const cadence = { periodSeconds: 86_400, zone: 'Europe/Berlin', every: null };
   const day = Date.parse('2026-03-29') / 86_400_000;
   const { fromMs, toMs } = periodRange(cadence, day);
@@ -84,11 +84,11 @@ test('bounds leave out a period that they cut by a millisecond, also when the cl
   expect(sharedPeriods(cadence, { fromMs: null, untilMs: null }, all)).toEqual(all);
 });
 
-test('the secret that older programs derive is not that of a listing for partners', () => {
+test('a listing for partners has a different secret from the one that older programs derive', () => {
   expect(secretOf(owner, listingId, true)).not.toBe(secretOf(owner, listingId));
 });
 
-test('a claimant can tell its own confirmation from that of somebody else, and from those of other shares', () => {
+test("a partner can distinguish its own confirmation from another member's, and from those of other shares", () => {
   const listing = { partners: [partnerTag(key, partner.address)] };
   expect(confirmationIn(listing, key, partner.address)).toBe('own');
   expect(confirmationIn(listing, key, eve)).toBe('other');

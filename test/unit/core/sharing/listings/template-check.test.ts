@@ -36,7 +36,7 @@ async function check(series: FilledColumn[], { minutes = [0, 15, 30, 45], absent
   return miss && english(describeMiss(miss));
 }
 
-test('a range includes its bounds, and names the reading that leaves it', async () => {
+test('a range includes its bounds, and the check reports a reading outside the range', async () => {
   expect(await check([heat(-50n, 1100n, null, 0n)])).toBeNull();
   expect(await check([heat(200n, 1101n, 1310n, 0n)])).toBe(
     '"heat" reached 131 °C at 2026-01-01T00:30:00.000Z. The template\'s range is -5 to 110.',
@@ -44,12 +44,12 @@ test('a range includes its bounds, and names the reading that leaves it', async 
   expect(await check([heat(-51n, 0n, 0n, 0n)])).toContain('reached -5.1 °C');
 });
 
-test('a value outside its range counts before missing readings', async () => {
+test('a value outside its range is reported in preference to missing readings', async () => {
   expect(await check([heat(1310n)], { minutes: [0] })).toContain('reached 131 °C');
   expect(await check([heat(200n)], { minutes: [0] })).toBe('The number of rows is 1, and the template asks for 2.');
 });
 
-test('counts the values of each column, and the gaps also at both ends', async () => {
+test('counts the values of each column, and finds gaps, including at the start and end of the period', async () => {
   expect(await check([heat(200n, null, null, 200n)])).toBe('The number of values of "heat" is 2, and the template asks for 3.');
   expect(await check([texts('heat', null, null, null, null)], { absent: ['heat'] })).toContain('"heat" is 0');
   expect(await check([normal], { minutes: [0, 20, 40, 59] })).toBeNull();
@@ -57,14 +57,14 @@ test('counts the values of each column, and the gaps also at both ends', async (
   expect(await check([normal], { minutes: [0, 10, 20, 30] })).toContain('to 2026-01-01T01:00:00.000Z');
 });
 
-test('asks nothing of an absent optional column, but checks one that is supplied', async () => {
+test('skips an absent optional column, but checks an optional column that is supplied', async () => {
   const silent = texts('oil', null, null, null, null);
   expect(await check([normal, silent], { absent: ['oil'] })).toBeNull();
   expect(await check([normal, silent])).toContain('"oil" is 0');
   expect(await check([normal, numbers('oil', 'bar', 0, 1n, 10n, 1n, 1n)], { absent: ['oil'] })).toContain('reached 10 bar');
 });
 
-test('a silent sensor does not meet its range, also without a coverage', async () => {
+test('a sensor without readings fails its range check, even if the template requires no coverage', async () => {
   const table = tableOf([times(0, BigInt(FIRST * 3600)), texts('heat', null), numbers('oil', 'bar', 0, 1n)]);
   const promise = { ...template.promise, minRows: 1, coverage: null, maxGapSeconds: null };
   expect(await checkTemplate(table, { ...template, promise }, FIRST, [])).toEqual({ kind: 'values', title: 'heat', found: 0, needed: 1 });

@@ -16,7 +16,7 @@ const sales = (state: SaleState, periods: number[], listing = listingId) => ({
   periods,
 });
 
-test('counts each ended period of the feed once, and a fault before a payment', () => {
+test('counts each ended period once, and as failed if it has both a faulty sale and a paid sale', () => {
   const all = [
     sales('paid', [hour - 3, hour - 2, hour - 1, hour + 5]),
     sales('paid', [hour - 3, hour - 9]),
@@ -33,7 +33,7 @@ test('counts each ended period of the feed once, and a fault before a payment', 
   ]);
 });
 
-test('a period counts as ordered until its subscriber stops, or leaves an offer', () => {
+test('periods count as ordered until the subscriber stops or leaves an offer unbought', () => {
   const demand = { first: hour - 10, last: hour + 10, deadlineMs: nowMs + 1, unbought: [] as number[] };
   const orderedWith = (change: Partial<typeof demand>) =>
     trackRecord(listingId, hourly, [sales('paid', [hour - 10])], nowMs, [], [{ ...demand, ...change }]).ordered;
@@ -54,7 +54,7 @@ test('a daily feed has one period on each past day, also when the clocks change'
   expect(days.map(({ periods }) => periods)).toEqual([...Array(29).fill(1), 0]);
 });
 
-test('counts no period outside the hours that applied at its time, unless it was sold', () => {
+test('ignores a period outside the working hours that applied at the time, unless it was sold', () => {
   const version = (number: number, since: string, shifts?: string) => ({
     version: number,
     sinceSeconds: Date.parse(since) / 1000,

@@ -62,7 +62,7 @@ test.each([
   ]);
 });
 
-test('every possible step has its own character', () => {
+test('every possible rounding step is encoded as a different character', () => {
   const all = Array.from({ length: 39 }, (_, index) => number('x', index - 11, true));
   expect([...listedIn(roundingOf(all)).values()]).toEqual(all.map(({ decimals }) => decimals));
 });
@@ -87,7 +87,7 @@ test('an offer of 1,024 rounded columns fits into the market, even with the long
   expect(concealedIn(rounding, last, longest)).toEqual([]);
 });
 
-test('an offer omits its price only if nothing else makes room', () => {
+test("an offer's description omits the price only if it cannot fit in any other way", () => {
   const wordsWith = (titleLength: number, price: { price?: string }) => {
     const all = [number('t'.repeat(titleLength), 2, false)];
     return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }) as string;
@@ -98,7 +98,7 @@ test('an offer omits its price only if nothing else makes room', () => {
   expect(wordsWith(room, { price: '500' })).toHaveLength(WORDS_BYTES_MAX);
 });
 
-test('the buyer finds rounding that the offer left out or stated as finer', () => {
+test('the buyer detects rounding that the offer omitted or understated', () => {
   const titles = (claimed: readonly Column[] | null) => concealedIn(claimed && roundingOf(claimed), [1], columns).map(({ title }) => title);
   expect(titles(null)).toEqual(['Secret clock', 'Secret A']);
   expect(titles(columns.with(0, { ...time, rounded: false }))).toEqual(['Secret clock']);
@@ -107,7 +107,7 @@ test('the buyer finds rounding that the offer left out or stated as finer', () =
   expect(titles(columns.with(2, number('', -6, false)).with(3, number('', 1, true)))).toEqual(['Secret A']);
 });
 
-test('an offer of a column in ppm for a request without a unit has a doubt', () => {
+test('an offer of a column in ppm gets a warning if the request has no unit', () => {
   const { doubts } = offerNotes(asking(1, ''), columnMappingOf([number('CO2', 0, false, '[ppm]')], [0]), null);
   expect(doubts.map(english)).toEqual([expect.stringContaining('ppm')]);
 });

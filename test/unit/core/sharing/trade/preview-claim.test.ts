@@ -23,7 +23,7 @@ test('only a claim of a known version and level binds the owner', () => {
   }
 });
 
-test('opens the named preview, and no other', async () => {
+test('opens only the preview whose hash the offer states', async () => {
   expect(await openPreview(key, 7n, claim, await boxOf(text))).toMatchObject({ rows: 40, shown: [{ sample: ['19', '20'] }] });
   const others = [
     await boxOf(text.replace('"20"', '"21"')),

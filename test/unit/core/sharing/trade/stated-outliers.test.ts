@@ -17,7 +17,7 @@ const reading = await readTable(source, { outliers: { time: 'missing' } });
 const { columns, outliers } = await fillTable(reading, {}, { put: () => undefined, scratch: memoryScratch() });
 const unproved = { terms: null, extent: null, rounding: roundingOf(columns) };
 
-test('an offer states outliers, error codes and far times, and names only the requested columns', () => {
+test('an offer reports outliers, error codes and implausible times, and names only the requested columns', () => {
   const words = describedOffer(columnMappingOf(columns, [2]), { ...unproved, outliers: statedOutliers(outliers, [2]) }) ?? '';
   expect(words).not.toContain('secret');
   expect(outlierNotes(statedIn(words).outliers, (position) => (position === 2 ? 'level' : undefined)).map(english)).toEqual([
@@ -48,7 +48,7 @@ test('a part counts its own outliers, exactly unless other empty cells lie betwe
   expect(await count([1, 5, 9], 6, 9)).toEqual([]);
 });
 
-test('an offer without room for the list still gives the number of columns', () => {
+test('an offer without room to list all columns with outliers still says how many there are', () => {
   const many = Array.from({ length: 1000 }, (_, position) => ({ position, cells: 1, isExact: true, firstRow: 0, lastRow: 0 }));
   const long = columns.map((column) => ({ ...column, title: 'x'.repeat(3800) }));
   const stated = statedIn(describedOffer(columnMappingOf(long, [2]), { ...unproved, outliers: statedOutliers(many, [2]) }) ?? '').outliers;
@@ -56,6 +56,6 @@ test('an offer without room for the list still gives the number of columns', () 
   expect(outlierNotes(stated, () => undefined).map(english)).toContainEqual(expect.stringContaining('as missing: 1000.'));
 });
 
-test('a malformed statement costs only itself', () => {
+test('a malformed outlier statement is ignored, and the rest of the offer is still read', () => {
   expect(statedIn(JSON.stringify({ ...unproved, outliers: { count: -1 } }))).toEqual(unproved);
 });

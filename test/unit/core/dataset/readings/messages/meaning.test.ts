@@ -235,7 +235,7 @@ describe('quality', () => {
     expect(await stored({ Value: 5, [key]: good }, { Value: 0, [key]: bad })).toMatchObject({ values: { 'm.Value': [5] }, questions: [] });
   });
 
-  test('a mark for one field costs only that field', () => {
+  test('a bad quality mark for one field drops only that field', () => {
     expect(decoding().send('m', { temp: 0, tempValid: false, power: 2 })).toEqual(['m.tempValid = 0', 'm.power = 2', 'aside bad-quality']);
     expect(decoding().send('m', { ai1: -9999, ai_st1: 7, ai2: 2 })).toEqual(['aside bad-quality', 'm.ai_st1 = 7', 'm.ai2 = 2']);
   });
@@ -348,7 +348,7 @@ describe('numbers and texts', () => {
     expect(await stored('starting', '41.25', '42.25')).toMatchObject({ values: { m: [41.25, 42.25] }, questions: [] });
   });
 
-  test.each(['nan', '-Infinity', 'ovf', '', '"\xb0"'])('the value %j costs only itself', async (bad) => {
+  test.each(['nan', '-Infinity', 'ovf', '', '"\xb0"'])('the value %j is dropped without affecting other values', async (bad) => {
     const { values } = await stored(Buffer.from(`{"temp":${bad},"power":230.25,"note":"a:nan,"}`, 'latin1'));
     expect(values).toEqual({ 'm.power': [230.25], 'm.note': ['a:nan,'] });
   });
@@ -375,7 +375,7 @@ describe('times and units', () => {
     expect(new Set(decoding().send('m', { a: 1, ...more }))).toEqual(new Set(['aside unclear-time'])),
   );
 
-  test.each([{ bootTime: T(0) }, { cycleTime: 12 }, { bytes: 1.5e9 }, { next_service: '2026-01-01' }])('takes %j for no time', (more) => {
+  test.each([{ bootTime: T(0) }, { cycleTime: 12 }, { bytes: 1.5e9 }, { next_service: '2026-01-01' }])('does not treat %j as a timestamp', (more) => {
     expect(decoding().send('m', { a: 1, ...more })).toContain('m.a = 1');
   });
 

@@ -39,7 +39,7 @@ test.each([
   expect({ periods, others: offers.map(({ offerId }) => offerId), reads }).toEqual(expected);
 });
 
-test('the books charge an archived offer once, and a second offer for its period too', () => {
+test('an archived offer is charged once, and a second paid offer for the same period is charged too', () => {
   const books = new FeedBooks();
   const request = { ...facts, version: 1 } as unknown as FeedRequest;
   const pay = (offerId: string, period: number) =>
@@ -57,7 +57,7 @@ test('the books charge an archived offer once, and a second offer for its period
   expect(books.lastPayments(0).map(({ period }) => period)).toEqual([3, 1]);
 });
 
-test('splits a run of paid periods at the ends of months', () => {
+test('monthly costs split consecutive paid periods at the end of each month', () => {
   const first = Date.UTC(2027, 11, 31, 22) / 3_600_000;
   const runs = [
     { first: Number.MAX_SAFE_INTEGER, count: 1, price: 1n },

@@ -73,14 +73,14 @@ function machineWith({ paid = [] as number[], open = [] as number[], calendar = 
   return { subscription: parts as unknown as Subscription, snapshot };
 }
 
-test('an invited machine needs only the shape, but must be sealed', () => {
+test("an invited machine's feed must be sealed and have the template's columns, but need not promise its conditions", () => {
   expect(misfitIn(invited, unpromised)).toBeNull();
   expect(english(misfitIn({ template }, unpromised) ?? '')).toContain('does not promise');
   expect(english(misfitIn(invited, listingWith([heat], { sealedData: undefined })) ?? '')).toContain('free and sealed');
   expect(english(misfitIn(invited, listingWith([{ ...heat, unit: 'K' }])) ?? '')).toContain('numbers in K');
 });
 
-test('a column is absent if the feed lacks it, leaves it empty, or has its own in that place', () => {
+test('a template column counts as absent if the feed lacks it, leaves it empty, or has another column in its position', () => {
   const feeds = [
     unpromised,
     listingWith([heat, oil], { absent: ['oil'] }),
@@ -90,7 +90,7 @@ test('a column is absent if the feed lacks it, leaves it empty, or has its own i
   expect(feeds.map((listing) => absentIn(template, listing))).toEqual([['oil'], ['oil'], ['oil'], []]);
 });
 
-test("accepts by itself only an invited machine's version with the template's columns and the same terms", () => {
+test('a new listing version is accepted automatically only for an invited machine with template columns and equal terms', () => {
   const next = (series: object[], more = {}) => listingWith(series, { version: 2, ...more });
   expect(needsNoDecision(invited, unpromised, next([heat, oil]))).toBe(true);
   expect(needsNoDecision({ template: { ...template, promise: { ...promise, between: [] } } }, unpromised, next([heat, oil]))).toBe(false);
@@ -108,7 +108,7 @@ test("an added column keeps the table's id, and makes the home too new for 0.3.0
   expect(records.map(isNewFormat)).toEqual([false, true, true, true, true]);
 });
 
-test('the stored checks keep every result and the latest details, unless the promise changes', () => {
+test("stored template checks keep every result and the latest details, unless the template's conditions change", () => {
   const results = new CheckResults(original, undefined);
   const hot: Miss = { kind: 'range', title: 'heat', unit: 'Cel', value: '131', low: '0', high: '110', atMs: 0 };
   results.note(0, hot, 0);
@@ -121,7 +121,7 @@ test('the stored checks keep every result and the latest details, unless the pro
   expect(new CheckResults({ ...original, promise: { ...promise, minRows: 5 } }, stored).resultOf(1)).toBeUndefined();
 });
 
-test('a period is skipped once a later one has arrived, unless it is offered, off hours or of an invited machine', () => {
+test('a missing period counts as skipped once a later one arrives, unless on offer, off hours or of an invited machine', () => {
   const skipped = (options: Parameters<typeof machineWith>[0]) => {
     const { subscription, snapshot } = machineWith({ paid: [1, 5], open: [3], ...options });
     return findingsOf(subscription, snapshot, 0, 9).map(({ startMs }) => startMs / 3_600_000);
@@ -132,7 +132,7 @@ test('a period is skipped once a later one has arrived, unless it is offered, of
   expect(skipped({ fleet: invited })).toEqual([]);
 });
 
-test('names the machine whose unbought first offer holds up the others, except shares and after a payment', async () => {
+test('reports the machine whose unbought first offer blocks other machines, except for shares or after a payment', async () => {
   const share = machineWith({ listing: listingWith([heat], { partnersOnly: true }) });
   const machines = [
     { name: 'A', ...machineWith({}) },
@@ -148,7 +148,7 @@ test('suggests the budget that most paying machines have', () => {
   expect([budgets(null), budgets('5', null, '9', '5'), budgets('5', '9')]).toEqual([null, 5n, 9n]);
 });
 
-test('asks each node twice for the versions of 1,000 listings, and gives up if too many nodes lack the route', async () => {
+test('gets the versions of 1,000 listings with two requests per node, and gives up if too many nodes are outdated', async () => {
   const listingIds = Array.from({ length: 1000 }, (_, place): Hex => `0x${place}`);
   const listingVersions = vi.fn(async (some: Hex[]) => some.map(() => 3));
   const older = { listingVersions: async () => null };
@@ -158,7 +158,7 @@ test('asks each node twice for the versions of 1,000 listings, and gives up if t
   expect(await ask({ listingVersions }, older, older)).toBeNull();
 });
 
-test('reads only a listing for which a node names a later version, and a false number only once', async () => {
+test('refetches a listing only if a node reports a newer version, and only once if that report is false', async () => {
   const machines = [1, 2].map((place) => {
     const versions = { newest: { version: 1 }, refresh: vi.fn(async () => null) };
     return { listingId: `0x${place}` as Hex, record: { fleet: {} }, versions, task: { wake: vi.fn() } };

@@ -38,7 +38,7 @@ async function watchedFleet() {
   return { path, machines, host, tables, check, woken };
 }
 
-test('gives one notice for each damage, and wakes one machine for the repair', async () => {
+test("notifies once each time the table is damaged, and wakes one machine's subscription to repair it", async () => {
   const { path, machines, host, check, woken } = await watchedFleet();
   for (const [before, name] of ['A', 'B'].entries()) {
     await check();

@@ -254,7 +254,7 @@ test.each([
   expect(published).toEqual(['log']);
 });
 
-test('links a dataset only with the earlier datasets whose rows it has', async () => {
+test('links a dataset only to the earlier datasets whose rows it contains', async () => {
   await write('log.csv', rows(1, 2, 3));
   const first = await byHand('log.csv');
   const watched = await watching();
@@ -274,7 +274,7 @@ test('keeps the files that have arrived if the same folder is chosen again', asy
   expect(await later(watched)).toEqual(['new.csv imported']);
 });
 
-test('imports files with a doubt that the owner met when saving the preset', async () => {
+test('imports files that raise a warning which the owner already saw when saving the preset', async () => {
   const watched = await watching();
   const doubtful = (day: number) => `${rows(day, day + 1)}2026-01-${12 + day} 08:00,-999\n`;
   await write('first.csv', doubtful(1));
@@ -371,7 +371,7 @@ test("a file waits if its unit disagrees with the preset's, or if the import wou
   expect(await datasets(participant)).toEqual([]);
 });
 
-test('an accepted loss covers later files, but only its own column', () => {
+test('an accepted loss of precision also applies to later files, but only for the same column', () => {
   const loss = (column: string, example: string) => ({
     questions: [],
     losses: [{ topic: ['rounded-to-steps', column] as const, ...say`${column} is rounded: ${example}` }],

@@ -28,7 +28,7 @@ test('both sides read the newest letters, also with two nodes down', async () =>
   expect(await codeOf(readLetters(guest.home, 0, mailbox))).toBe('MAILBOX_UNREACHABLE');
 });
 
-test('one node cannot forge, move, bring back or hide a letter, or make a reading fail', async () => {
+test('a single storage node cannot forge, move, replay or hide a letter, or make a read fail', async () => {
   const { nodes, opener, guest, member, mailbox, newMailbox, letterOf } = await threeNodes();
   const evicted = letterOf(member());
   const rules = { access: 'named' as const, named: [guest.address] };
@@ -43,7 +43,7 @@ test('one node cannot forge, move, bring back or hide a letter, or make a readin
   }
 });
 
-test('a home that has forgotten its serial writes above it, and keeps the rules', async () => {
+test("a home that has lost its last serial number sends with a higher one, and keeps the mailbox's access rules", async () => {
   const { opener, guest, mailbox } = await threeNodes();
   const rules = { access: 'named' as const, named: [guest.address] };
   const { serial } = await sendLetter(opener.home, 0, mailbox, box, { rules, sentSerial: 2 ** 50 });
@@ -51,7 +51,7 @@ test('a home that has forgotten its serial writes above it, and keeps the rules'
   expect((await readLetters(guest.home, 0, mailbox)).letters).toMatchObject([{ serial: serial + 1, box: '0x08', rules }]);
 });
 
-test('each side notices lost and older letters, and refills in any order', async () => {
+test('each side notices lost or outdated letters, and the two sides can resend theirs in any order', async () => {
   const { nodes, emptyNodes, opener, guest, mailbox, letterOf } = await threeNodes();
   const { opening } = await sendLetter(opener.home, 0, mailbox, box);
   for (const order of [[guest, opener] as const, [opener, guest] as const]) {
@@ -67,7 +67,7 @@ test('each side notices lost and older letters, and refills in any order', async
   expect((await readLetters(guest.home, 0, mailbox, 2)).isStored).toBe(false);
 });
 
-test('an opener learns which mailboxes have changed or are lost, but not from one node alone', async () => {
+test('the creator of mailboxes learns which have changed or are lost, but does not rely on a single node', async () => {
   const { nodes, emptyNodes, opener, guest, mailbox, newMailbox } = await threeNodes();
   const mailboxes = [mailbox, newMailbox()];
   const ids = mailboxes.map(({ secret }) => mailboxId(opener.address, secret));

@@ -63,7 +63,7 @@ async function start(name = 'proxy', limits: ProxyConfig['limits'] = {}) {
   return { own: await world.proxyClient(url, owner), others: await world.proxyClient(url, other) };
 }
 
-test('a node keeps each version unchanged, and takes nothing after the end', async () => {
+test('a storage node never changes a stored version, and accepts no version after the listing has ended', async () => {
   const { own, others } = await start();
   for (const change of [{}, {}, { version: 2, price: '60' }]) await own.putListing(await signed(change));
   expect(await codeOf(own.putListing(await signed({ price: '1' })))).toBe('PROXY_ENTRY_OUTDATED');
@@ -77,14 +77,14 @@ test('a node keeps each version unchanged, and takes nothing after the end', asy
   expect([(await others.listing(listingId))?.version, await others.listing(id(5))]).toEqual([3, null]);
 });
 
-test('a node names the newest versions of 500 listings at once', async () => {
+test('a storage node returns the newest version numbers of 500 listings in one request', async () => {
   const { own, others } = await start();
   for (const version of [1, 2]) await own.putListing(await signed({ version }));
   const unknown = Array.from({ length: 499 }, (_, place) => id(place));
   expect(await others.listingVersions([listingId, ...unknown])).toEqual([2, ...unknown.map(() => 0)]);
 });
 
-test('a node takes a listing only from the owner of its id', async () => {
+test('a storage node accepts a listing only from the owner of the listing id', async () => {
   const { own, others } = await start();
   const tries = [
     others.putListing(await signed()),
@@ -95,7 +95,7 @@ test('a node takes a listing only from the owner of its id', async () => {
   expect(await Promise.all(tries.map(codeOf))).toEqual(tries.map(() => 'PROXY_NOT_THE_OWNER'));
 });
 
-test('a node announces and limits its room for listings and versions, but always takes the end', async () => {
+test('a storage node reports and enforces its limits on listings and versions, but always lets a listing end', async () => {
   const { own } = await start('proxy', { ownerEntriesMax: 1 });
   expect(await own.limits()).toMatchObject({ freeListings: 1, freeListingVersions: 4 });
   for (const version of [1, 2, 3, 4]) {

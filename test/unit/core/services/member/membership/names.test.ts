@@ -75,7 +75,7 @@ test('nodes and readers refuse each kind of forged entry', async () => {
   expect(await node.client().namePage('0x')).toMatchObject({ entries: [] });
 });
 
-test('a name and its later signatures outlive the node that got them', async () => {
+test('a name and its later signatures stay available after the storage node that received them is retired', async () => {
   const { address, node, addNode, entry, reader } = await scene();
   const second = await addNode('second');
   await node.client().putName(entry());
@@ -87,7 +87,7 @@ test('a name and its later signatures outlive the node that got them', async () 
   expect(await confirmedNames(reader([second.client()]))).toEqual([{ address, name, confirmedBy: 5, authorities: 5 }]);
 });
 
-test('a name lasts while a majority of the current authorities has signed it', async () => {
+test('a name stays confirmed while its signers are a majority of the current authorities', async () => {
   const { address, node, addNode, appoint, entry, reader } = await scene();
   const home = reader([node.client()]);
   // The node does not know the last signer yet.
@@ -103,7 +103,7 @@ test('a name lasts while a majority of the current authorities has signed it', a
   expect(await second.client().namePage('0x')).toMatchObject({ entries: [] });
 });
 
-test('a node that hides, forges or never ends its pages removes no name', async () => {
+test('a storage node cannot remove a name by hiding entries, forging entries or sending endless pages', async () => {
   const { entry, reader } = await scene();
   const nodes = [serving([]), serving([entry([0], 'Another Ltd')], '0x'), serving([entry()])];
   const home = reader(nodes);
@@ -112,14 +112,14 @@ test('a node that hides, forges or never ends its pages removes no name', async 
   expect(await confirmedNames(home, { refresh: true })).toMatchObject([{ name }]);
 });
 
-test('a pseudonym with two valid names has none', async () => {
+test('a pseudonym with two validly signed names counts as unnamed', async () => {
   const { node, entry, reader } = await scene();
   await node.client().putName(entry());
   await node.client().putName(entry([2, 3, 4], 'Another Ltd'));
   expect(await confirmedNames(reader([node.client()]))).toEqual([]);
 });
 
-test('a reader gets every page, and a node keeps one name for at most 100 pseudonyms', async () => {
+test('a reader gets every page, and a storage node stores the same name for at most 100 pseudonyms', async () => {
   const { world, address, node, entry, reader } = await scene();
   const unsigned = entry([]);
   using database = new DatabaseSync(join(node.home, 'proxy.sqlite'));
@@ -136,7 +136,7 @@ test('a reader gets every page, and a node keeps one name for at most 100 pseudo
   expect(await codeOf(client.putName(entry([0, 1, 2], name, other)))).toBe('PROXY_QUOTA_EXCEEDED');
 });
 
-test('a reader asks the nodes every ten minutes, and before it refuses', async () => {
+test('a reader refreshes the names every ten minutes, and before it refuses an owner as unnamed', async () => {
   const { world, address, entry, reader } = await scene();
   const entries: NameEntry[] = [];
   const namePage = vi.fn(serving(entries).namePage);
@@ -152,7 +152,7 @@ test('a reader asks the nodes every ten minutes, and before it refuses', async (
   expect(namePage).toHaveBeenCalledTimes(3);
 });
 
-test('with all nodes offline, a known name passes and an unknown one does not', async () => {
+test('with all storage nodes offline, a name check passes only if the name is already known', async () => {
   const { address, node, entry, reader } = await scene();
   await node.client().putName(entry());
   const home = reader([node.client()]);
@@ -164,7 +164,7 @@ test('with all nodes offline, a known name passes and an unknown one does not', 
     expect(await codeOf(requireOwnerName(reader([node.client()]), address, demand))).toBe('NAMES_UNREACHABLE');
 });
 
-test('a purchase needs exactly the demanded name, and keeps it after a revocation', async () => {
+test('a purchase needs exactly the required owner name, and remembers that name after the owner is revoked', async () => {
   const { world, owner, address, node, entry, reader } = await scene();
   const home = reader([serving([entry()])]);
   await demandName(home, '1', 'METERING Ltd');
@@ -178,7 +178,7 @@ test('a purchase needs exactly the demanded name, and keeps it after a revocatio
   expect(await codeOf(node.client().namePage('0x'))).toMatch(/REVOKED/);
 });
 
-test("a delegate's key, a node and a minority cannot make the member's home ask for a name", async () => {
+test("a restore adopts a delegate's published name only if a majority of the authorities has signed it", async () => {
   const { address, entry, reader } = await scene();
   const entries = [entry([0, 1])];
   const home = reader([serving(entries)]) as Participant;

@@ -32,7 +32,7 @@ async function label(home: LocalHome, address: Hex): Promise<string | null> {
   return words && english(words);
 }
 
-test('a partner has the name in its oldest confirmed share, until the user types another', async () => {
+test('a partner is shown with the name from its oldest confirmed share, until the user enters another name', async () => {
   const home = homeWith(share('Service', maker, 2), share('Maker', maker, 1), share('Lab', null), share('', eve));
   expect([...(await privateNames(home))]).toEqual([[maker, 'Maker']]);
   expect([await saveTypedName(home, maker, 'Max'), await saveTypedName(home, maker, 'Max')]).toEqual([true, false]);
@@ -41,7 +41,7 @@ test('a partner has the name in its oldest confirmed share, until the user types
   expect(await label(home, maker)).toBe('"Maker"');
 });
 
-test('only a delegate of the confirmed partner gets its name', async () => {
+test("a delegate is shown with a partner's name only if it belongs to that confirmed partner", async () => {
   const confirmed = share('Maker', maker);
   const home = homeWith(confirmed);
   await nameDelegate(home, eve, undefined);

@@ -47,7 +47,7 @@ async function watching() {
   return { home, finish, resume };
 }
 
-test('takes up a purchase whose payment is recorded after its command has ended', async () => {
+test('resumes a purchase whose payment is recorded after its command has ended', async () => {
   const { home, resume } = await watching();
   home.purchases = [{ offerId: '5', state: 'fetched' }];
   home.hear({ offers: new Set([5n]), accounts: new Set(['0x01']), events: [] });

@@ -117,7 +117,7 @@ async function stepBack(stored: MemoryDocuments, crashAt = Infinity) {
   return { writes, after: Object.fromEntries([...stored.texts].map(([name, text]) => [name, JSON.parse(text)])) };
 }
 
-test('records a lost dataset with the same header, and repeats deletions', async () => {
+test('prepares to record a lost dataset again with the same header, and to repeat deletions', async () => {
   const { after } = await stepBack(homeBefore());
   expect(after[nameOf('dataset', hex(1))].state).toBe('ready');
   expect(after[nameOf('dataset', hex(2))]).toMatchObject({ state: 'encrypted', header: '0x02', ciphertextHash: hex(6) });
@@ -125,7 +125,7 @@ test('records a lost dataset with the same header, and repeats deletions', async
   expect(after.reconciliation.datasets).toEqual([hex(2)]);
 });
 
-test('keeps no decision to offer or to buy, and takes back withdrawn and replayed offers', async () => {
+test('discards earlier decisions to offer or buy, and takes back withdrawn and replayed offers', async () => {
   const { after } = await stepBack(homeBefore());
   expect([after['sale-1'], after['job-purchase-11'], after['bought-15']]).toEqual([undefined, undefined, undefined]);
   expect([after['sale-3'].state, after['sale-4'].state]).toEqual(['offered', 'offered']);

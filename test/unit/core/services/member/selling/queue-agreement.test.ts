@@ -18,7 +18,7 @@ test.each<Partial<SharePlanView>>([
   { exposure: 'Some readings are sealed.' },
   { needsConsent: 'The conditions name "speed".' },
   { becomesPublic: ['The price', 'The working hours'] },
-])('refuses a share whose plan now has %j', (change) => {
+])('refuses a queued share whose plan has changed to %j', (change) => {
   expect(() => requireAgreedPlan(sharePlan, { ...sharePlan, ...change })).toThrow(outdated);
 });
 

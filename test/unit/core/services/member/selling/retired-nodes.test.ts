@@ -55,21 +55,21 @@ test.each(['deleted', 'kept'] as const)('a node that answers "%s" gets another 3
   expect(await waits(71, nodeOf('away'))).toBe(false);
 });
 
-test('an earlier confirmation is no new answer', async () => {
+test("a node's earlier confirmation of a deletion does not restart its 30 days", async () => {
   const waits = newHome();
   await waits(0, nodeOf('away'));
   await waits(20, nodeOf('deleted'), { began: -5, before: [nodeOf('deleted')] });
   expect(await waits(30, nodeOf('away'))).toBe(false);
 });
 
-test('a node that accepts other deletions holds up one for at most 30 days', async () => {
+test('a retired node that refuses one deletion but accepts others delays that deletion for at most 30 days', async () => {
   const waits = newHome();
   await waits(29, nodeOf('deleted'));
   expect(await waits(29, nodeOf('refused'), { began: 0 })).toBe(true);
   expect(await waits(30, nodeOf('refused'), { began: 0 })).toBe(false);
 });
 
-test('a deletion never gives up on a node in service, and its 30 days begin when it retires', async () => {
+test('a deletion waits indefinitely for an active node, and the 30-day limit starts when the node is retired', async () => {
   const waits = newHome();
   await waits(0, nodeOf('away', false));
   expect(await waits(1000, nodeOf('away', false), { began: 0 })).toBe(true);
@@ -82,7 +82,7 @@ test.each(['refused', 'away'] as const)('the 30 days do not begin while all othe
   expect(await waits(0, nodeOf('away'))).toBe(true);
 });
 
-test('a jump of the clock does not count', async () => {
+test('a clock jump does not count towards the 30 days', async () => {
   const waits = newHome();
   await waits(0, nodeOf('away'));
   expect(await waits(400, nodeOf('away'), { began: 0, trustedDay: 1, other: 'refused' })).toBe(true);

@@ -27,7 +27,7 @@ test('runs four steps at a time, and goes on after a failure', async () => {
   expect(await results[0]).toBe('failed');
 });
 
-test('lets the others pass stuck steps, which can still finish', async () => {
+test('runs waiting steps when other steps are stuck, and the stuck steps can still finish', async () => {
   const { begun, results } = sixSteps();
   await vi.advanceTimersByTimeAsync(30_000);
   expect(begun).toHaveLength(6);

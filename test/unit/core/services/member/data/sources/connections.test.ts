@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => scene.close());
 
-test('a source takes over the login of a connection only after its test, and only for its address', async () => {
+test("a source reuses a connection's login only after the connection test passes, and only for the same address", async () => {
   const key = readFileSync(writeCertificate(scene.home).privateKey);
   const broker = await startBroker({ login, tls: { cert: certificate, key } });
   onTestFinished(() => broker.close());
@@ -56,7 +56,7 @@ test.each([
   await expect(scene.call('source.add', { name: 'other', ...choice })).rejects.toThrow(reason);
 });
 
-test('a password stays with its user, and an authority replaces a fingerprint', async () => {
+test('changing the user drops the stored password, and a certificate authority replaces a pinned fingerprint', async () => {
   const before = { ...login, fingerprint };
   expect(await accessWith('mqtt', before, { user: 'anna' })).toEqual(before);
   expect(await accessWith('mqtt', before, { user: 'ben' })).toEqual({ user: 'ben', fingerprint });

@@ -81,7 +81,7 @@ test('a source asks about two values for one time, and moves to another broker w
   await expect.poll(health, { timeout: 60_000 }).toMatchObject({ state: 'stopped', cause: 'error' });
 }, 120_000);
 
-test('a full list is kept for all series, but split only for those that it shows', () => {
+test("if the problem list is full, 'keep' applies to all series, but 'split' only to the listed ones", () => {
   const code = 'unclear-sensor';
   const problems = Array.from({ length: 50 }, (_, at) => ({ code, series: `${at}`, isOpen: true, action: 'answer' }) as ProblemView);
   expect(answersTo(problems, { name: 'a', answer: 'keep' })).toEqual([{ code, series: null, answer: 'keep' }]);
@@ -94,7 +94,7 @@ test.each([
   ['mqtt://a:1883/x', 'wss://a:443/x', true],
   ['mqtt://a:1883/x', 'mqtts://b:8883/x', false],
   ['mqtts://a:8883/x', 'mqtt://a:8883/x', false],
-])('a stored password goes from %s to %s: %s', async (address, to, goes) => {
+])('a stored password is reused when the address changes from %s to %s: %s', async (address, to, goes) => {
   const access = accessAt(to, { kind: 'mqtt', address, access: login });
   await (goes ? expect(access).resolves.toEqual(login) : expect(access).rejects.toThrow('another address'));
 });

@@ -17,7 +17,7 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(() => scene.close());
 
-test('takes plain and compressed writes of both versions, and shows them', async () => {
+test('accepts plain and compressed writes in both InfluxDB API versions, and shows the readings', async () => {
   const arrived = new Promise((resolve) => scene.sources().onArrival(resolve));
   const basic = { authorization: `Basic ${Buffer.from(`any:${press.token}`).toString('base64')}` };
   const responses = [
@@ -53,7 +53,7 @@ test('refuses bad requests with the status that Telegraf needs, and stores nothi
   expect(await scene.read('press', 'refused.v')).toEqual([]);
 });
 
-test('keeps the good readings of a write, and names the others', async () => {
+test('stores the valid readings of a write, and reports the invalid ones', async () => {
   const response = await press.write(
     `p,a=x v=1 ${S}\nnonsense\np,a=x v="on" ${S + 1}\np,b=x v=3 ${S + 2}\np,a=x v=4 9${S}\np,a=x v=NaN ${S}`,
   );
@@ -94,7 +94,7 @@ test("stores a machine's state, asks about an unknown quality, and follows the o
   expect((await scene.read('press', 'tank.value')).slice(2)).toEqual([[(S + 2) * 1000, '42']]);
 }, 60_000);
 
-test('an older source stores an unknown quality in doubt, and names the feed', async () => {
+test('a source from an older release stores a reading of unknown quality with a warning that names the feed', async () => {
   await press.write(`well value=1 ${S}`);
   await saveSources(
     scene.documents,
@@ -109,13 +109,13 @@ test('an older source stores an unknown quality in doubt, and names the feed', a
   ]);
 });
 
-test('takes 10,000 of 100,000 series, and goes on with those it knows', async () => {
+test('accepts only 10,000 of 100,000 series, and keeps accepting readings for known series', async () => {
   expect((await press.write(Array.from({ length: 100_000 }, (_, id) => `many,id=${id} v=1 ${S}`).join('\n'))).status).toBe(400);
   expect((await press.write(`m,line=a t=23 ${S + 2}`)).status).toBe(204);
   expect((await scene.call('source.get', { name: 'press' })).series).toBe(10_000);
 }, 60_000);
 
-test('a new token ends the old one at once', async () => {
+test('a new token invalidates the old token at once', async () => {
   const { token } = await scene.call('source.renewToken', { name: 'press' });
   expect([(await press.write('')).status, (await press.write('', { authorization: `Token ${token}` })).status]).toEqual([401, 204]);
 });
@@ -141,7 +141,7 @@ test('removes a source with its journal and its port, but not while a feed uses 
   await expect(press.write('')).rejects.toThrow();
 });
 
-test('follows a growing file, never takes half a line, and takes no row twice', async () => {
+test('follows a growing file, and never reads an incomplete line or the same row twice', async () => {
   const folder = join(scene.home, 'logger');
   const file = join(folder, 'day.csv');
   mkdirSync(folder);

@@ -51,7 +51,7 @@ const warnings = ({ view }: Plan) => view.warnings.map((warning) => english(warn
 const hour = cycles(1800);
 const complete = { coverage: 95, maxGapSeconds: 300 };
 
-test('promises each column its own rate, with conditions that are all proved before the payment', async () => {
+test('promises a number of values for each column from its own rate, and all conditions are proved before payment', async () => {
   const { promised, view } = await plan({ heat: hour, level: cycles(60, 60_000) }, complete);
   expect(promised.conditions.slots.map(({ claims }) => claims)).toEqual([
     [
@@ -77,7 +77,7 @@ test.each<[string, Machine, Partial<FeedChoice>]>([
   expect(reasons(await plan(machine, promise))).toEqual([expect.stringContaining(words), null, null, null]);
 });
 
-test('warns if nothing is promised, and suggests what the periods without an outage meet', async () => {
+test('warns if a feed promises no completeness, and suggests a promise that periods without an outage meet', async () => {
   const planned = await plan({ a: without(hour, 100, 462) });
   expect(warnings(planned)).toContain('no completeness');
   expect(warnings(await plan({ a: hour }, { price: '0' }))).not.toContain('full price');
@@ -113,7 +113,7 @@ test.each<[string, Machine, Partial<FeedChoice>]>([
   await expect(plan(machine, promise)).rejects.toThrow(words);
 });
 
-test('the promise for a day in a zone fits its shortest day', async () => {
+test('the completeness promise of a daily feed allows for the shortest day in its time zone', async () => {
   const daily = (zone: string) => plan({ a: cycles(60, 60_000) }, { coverage: 100, periodSeconds: 86_400, zone });
   const berlin = await daily('Europe/Berlin');
   expect(berlin.view.conditions.slots[0]?.claims).toEqual([{ fact: 'values', atLeast: '1380' }]);
@@ -131,14 +131,14 @@ test.each<[string, Machine, NonNullable<FeedChoice['every']>]>([
   expect([joined.view.suggestedEvery, ...reasons(joined)]).toEqual([null, null, null, null, null]);
 });
 
-test('suggests an interval for too many cells, and a shorter period for too many readings', async () => {
+test('suggests an interval if there are too many cells, and a shorter period if there are too many readings', async () => {
   const slow = Object.fromEntries([...'bcdefghijk'].map((name) => [name, cycles(10)]));
   const wide = await plan({ a: cycles(1000, 20), ...slow }, { periodSeconds: 86_400, minRows: 2 });
   expect(wide.view).toMatchObject({ suggestedEvery: { ms: 100, take: 'mean' }, warnings: [] });
   expect(warnings(await plan({ a: cycles(1000, 5) }, { periodSeconds: 86_400 }))).toContain('shorter period');
 });
 
-test('a correction keeps what it does not name, and measures the rate again only for a coverage', async () => {
+test('changing a promise keeps the other conditions, and measures the rate again only if a coverage is given', async () => {
   const between = ['a', 'b'].map((title) => ({ title, low: '0', high: '1' }));
   const planned = await plan({ a: hour, b: hour }, { ...complete, between, minRows: 5 });
   const slower = { a: cycles(100, 4000), b: cycles(100, 4000) };

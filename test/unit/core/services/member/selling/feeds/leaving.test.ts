@@ -68,14 +68,14 @@ test.each<[string, (number | null)[], boolean]>([
   ['has a value that forces a coarse rounding', [...steady(10, 68.123), 1e15], false],
   ['has one value that no column can hold', [...steady(59), 3.4e38], false],
   ['has only such values', steady(60, 3.4e38), true],
-])('a period that %s leaves, or waits six hours: %#', async (_, minutes, waits) => {
+])('a period that %s is sent at once or after six hours (case %#)', async (_, minutes, waits) => {
   const plan = await planOf(minutes);
   const waitsAfter = (hours: number) =>
     awaitsReadings({ ...plan, template }, plan.example ?? expect.unreachable(), PERIOD, START_MS + (1 + hours) * HOUR_MS);
   expect([plan.view.periods[0]?.state, await waitsAfter(5.9), await waitsAfter(6)]).toEqual(['waiting', waits, false]);
 });
 
-test('a promised feed withholds such periods, and its plan says so', async () => {
+test('a feed that promises a range withholds periods outside that range, and its plan says so', async () => {
   const { view } = await planOf([...steady(59), 195], {});
   expect(view.periods).toMatchObject([{ state: 'outside', coverage: 100 }]);
   expect(view.notes.map((note) => english(note))).toEqual([
@@ -90,7 +90,7 @@ test('a promised feed withholds such periods, and its plan says so', async () =>
   expect(english(coarse.view.periods[0]?.reason ?? '')).toContain('would be rounded');
 });
 
-test("the source guards the series' own unit, and a backup from before a series or its conversion is noticed", async () => {
+test('the source tracks a sold series in its original unit, and a backup without a series or its conversion is detected', async () => {
   const { columns, promised } = await planOf(steady(60));
   expect(soldColumns(columns)).toEqual([{ series: 'heat', title: 'Temperature', kind: 'number', unit: '[degF]' }]);
   const lostIn = (own: FeedColumn[], listing: object) => lostColumnError({ columns: own } as StoredFeed, listing as Listing)?.code;
@@ -104,7 +104,7 @@ test("the source guards the series' own unit, and a backup from before a series 
   ).toBe('FEED_COLUMN_LOST');
 });
 
-test('a pause covers the periods of its start and its end, and earlier versions keep older pauses', () => {
+test('a pause includes the periods in which it starts and ends, and earlier listing versions keep older pauses', () => {
   const feed = { cadence: template.cadence, firstPeriod: 0 } as StoredFeed;
   const resumedMs = START_MS + 2.5 * HOUR_MS;
   expect(pausedPeriods({ ...feed, pausedAtMs: START_MS + 1 }, PERIOD - 3, resumedMs)).toEqual([PERIOD, PERIOD + 2]);
@@ -120,7 +120,7 @@ test('a pause covers the periods of its start and its end, and earlier versions 
   expect(inheritedSkipped(first.skipped, [[5, 6]], first.skipped)).toEqual(skippedField(first.skipped, [[5, 6]]));
 });
 
-test('a withheld period needs attention for a day, although later ones are sold', async () => {
+test('a withheld period causes a health warning for one day, even if later periods are sold', async () => {
   const { promised, cadence } = await planOf(steady(60), {});
   const closed = { numbers: [PERIOD, PERIOD + 1], verdict: async (period: number) => ({ reason: period === PERIOD ? 'Too hot.' : null }) };
   const after = (hours: number, createdAtMs = 0) =>
@@ -129,7 +129,7 @@ test('a withheld period needs attention for a day, although later ones are sold'
   expect([await after(25), await after(2, START_MS + 1)]).toEqual([null, null]);
 });
 
-test('an offer may claim the first columns of a version, and no others', () => {
+test("an offer's columns must be the first columns of the listing version, with the same units", () => {
   const claims = (columns: TemplateColumn[]) => claimsFirstColumns(deliveryOf('0x', 1, { fromMs: 0, toMs: 1 }, columns), presses.columns);
   expect([[heat], [heat, strokes], [strokes], [{ ...heat, unit: 'K' }], []].map(claims)).toEqual([true, true, false, false, false]);
 });

@@ -35,7 +35,7 @@ test('opening a feed and checking its retention read only a few documents', asyn
   expect(load).toHaveBeenCalledTimes(4);
 });
 
-test('a period that history filled later keeps no newer one from expiring', async () => {
+test('an old period that was filled in late does not keep newer periods from expiring', async () => {
   const periods = await open();
   for (const each of [closed(2), closed(1, { closedAtMs: 20 * HOUR_MS })]) await periods.save(each);
   expect(await periods.expired(daily, 30 * HOUR_MS)).toEqual([2]);
@@ -55,7 +55,7 @@ test('the count of late readings stays exact if a change is interrupted', async 
   expect(await open()).toMatchObject({ late: 1, cursor: 9, numbers: [2] });
 });
 
-test('the last period leaves no document behind', async () => {
+test('removing the last period leaves no document behind', async () => {
   const periods = await open();
   for (const period of [1, 2]) await periods.save(closed(period));
   for (const period of [1, 2]) await periods.remove(period);

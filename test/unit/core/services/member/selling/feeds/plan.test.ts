@@ -49,14 +49,14 @@ test('all past periods meet the suggested ranges', async () => {
   expect((await plan({ between: suggested })).view.periods.filter(({ state }) => state === 'outside')).toEqual([]);
 });
 
-test('a feed with a deadline begins with the current period, or with a chosen one that still has time', async () => {
+test('a feed with a deadline starts at the current period, or at a chosen period whose deadline has not passed', async () => {
   const { firstPeriod, view } = await plan({ recordWithinSeconds: 71 * 60 });
   expect(firstPeriod).toBe(5);
   expect([...view.warnings, ...view.becomesPublic].map(english).join()).toMatch(/misses its deadline.*warranty.*Even without buyers/);
   expect((await plan({ recordWithinSeconds: 7200, fromMs: 3 * HOUR_MS })).firstPeriod).toBe(3);
 });
 
-test('a silent series misses its range', async () => {
+test('a series without readings does not meet its promised range', async () => {
   const { view } = await plan({ columns: [{ series: 'oven' }, { series: 'fan', unit: '' }], ...range('fan', '0', '1') });
   expect(english(view.periods[0]?.reason ?? '')).toBe('"fan" has no readings in this period.');
 });
@@ -92,11 +92,11 @@ test.each<[string, Partial<FeedChoice>]>([
   ['at least 10min', { recordWithinSeconds: 0, graceSeconds: 0, waitSeconds: 0 }],
   ['at most 7 days', { recordWithinSeconds: 7 * 86_400 + 1 }],
   ['first period has passed', { recordWithinSeconds: 7200, fromMs: 2 * HOUR_MS }],
-])('refuses a choice: %s', async (words, changes) => {
+])('refuses invalid feed settings: %s', async (words, changes) => {
   await expect(plan(changes)).rejects.toThrow(words);
 });
 
-test('a salt names its feed and period, and is new each time', () => {
+test("a period's salt identifies its feed and period, and differs each time", () => {
   const feed = `0x${'01'.repeat(32)}` as const;
   const other = `0x${'02'.repeat(32)}` as const;
   const salt = (fill: number) => periodSalt(feed, 499_000, { bytes: (length) => new Uint8Array(length).fill(fill) });

@@ -55,7 +55,7 @@ function plan(journal: JournalReader, changes: Partial<FeedChoice> = {}) {
 
 const firstRow = (table: MadeTable | null | undefined) => table?.cells.slice(1, 4).map(([cell]) => Number(cell));
 
-test('a counter and a code get values that the machine has sent, in a feed and in a dataset', async () => {
+test('counters and status codes are not averaged over an interval, in a feed or in a dataset', async () => {
   const journal = journalOf(0, 1);
   const { example, view } = await plan(journal, { every });
   expect(firstRow(example)).toEqual([71, 0, 404]);
@@ -65,7 +65,7 @@ test('a counter and a code get values that the machine has sent, in a feed and i
   expect(firstRow(await tableOfStretch(journal, stretch))).toEqual([71, 0, 404]);
 });
 
-test("the owner's rule for a column wins, and needs intervals", async () => {
+test("the owner's aggregation rule for a column overrides the default, and is refused without an interval", async () => {
   const columns: FeedChoice['columns'] = [
     { series: 'temp', take: 'max' },
     { series: 'code', take: 'mean' },
@@ -75,7 +75,7 @@ test("the owner's rule for a column wins, and needs intervals", async () => {
   await expect(plan(journalOf(0, 1), { columns })).rejects.toThrow('no interval to combine them over');
 });
 
-test('a column that an earlier release has stored keeps its mean, with a warning', async () => {
+test('a code column from an earlier release is still averaged, with a warning', async () => {
   const journal = journalOf(0, 1);
   const { cadence, promised, firstPeriod } = await plan(journal, { every, columns: [{ series: 'code' }] });
   const columns = [{ series: 'code', title: 'code', unit: '', kind: 'number' as const }];
@@ -91,7 +91,7 @@ test('suggests no upper bound for a counter, and no range for a constant', async
   expect(facts).toMatchObject({ temp: 'values,least,greatest', parts: 'values,least', spare: 'values' });
 });
 
-test('suggests the period with which a whole shift sells, and says who reads the hours', async () => {
+test('suggests a period length that lets a whole shift be sold, and says who can read the working hours', async () => {
   const journal = journalOf(6.5, 15.25);
   const choice = { hours: typedHours('Mon-Fri 07:30-16:15'), fromMs: MONDAY_MS };
   const { view } = await plan(journal, choice);

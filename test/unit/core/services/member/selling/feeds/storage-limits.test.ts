@@ -22,12 +22,12 @@ const node = (freeBytes = 64 * 2 ** 30) =>
 const check = (limits: Nodes['limits'], others: number, other = hourly) =>
   checkRoom({ limits, spare: 1 }, hourly, Array(others).fill(other)).map(english);
 
-test('accepts 50 hourly feeds, although one node is outdated or all are away', () => {
+test('accepts 50 hourly feeds, even if one storage node is outdated or all are offline', () => {
   expect(check([node(), 'outdated', node(), node()], 49)).toEqual([]);
   expect(check(Array(4).fill('unknown'), 49)).toEqual([]);
 });
 
-test('names the outdated nodes that offers need, and the days that fit', () => {
+test('if outdated storage nodes cannot hold all periods, the error lists those nodes and how many days would fit', () => {
   const limits = [node(), 'outdated', node(), 'outdated'] as const;
   expect(check(limits, 3)).toEqual([]);
   expect(check(limits, 9, { ...hourly, hasEnded: true, closed: 10 })).toEqual([]);

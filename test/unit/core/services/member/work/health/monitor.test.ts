@@ -18,7 +18,7 @@ beforeEach(() => {
 const shown = async () => (await scene.list()).map(({ health }) => `${health.state} ${health.cause}`);
 const titles = () => scene.notices.map((notice) => notice.split('.')[0]);
 
-test.each([1, 25, 40, 60, 900])('announces a dead machine in time, whose interval is %i s', async (seconds) => {
+test.each([1, 25, 40, 60, 900])('reports in time that a machine has stopped, if it usually sends every %i s', async (seconds) => {
   const ms = await deadMachineMs(1000 * seconds);
   expect(ms).toBeLessThanOrEqual(Math.max(2 * MINUTE_MS, 3000 * seconds));
   expect(ms).toBeGreaterThan(2000 * seconds);
@@ -57,7 +57,7 @@ describe('a source with a feed', () => {
     expect(await scene.untilNotice()).toBeLessThanOrEqual(2 * MINUTE_MS);
   });
 
-  test('posts the trouble of the source and its end to the webhook, also across a restart', async () => {
+  test("posts the source's problem and its recovery to the webhook, even across a restart", async () => {
     const hook = await startWebhookServer();
     await scene.webhook.change({ action: 'set', url: hook.url });
     scene.machines.clear();
@@ -68,7 +68,7 @@ describe('a source with a feed', () => {
     expect(hook.changes().map(({ kind, state }) => `${kind} ${state}`)).toEqual(['webhook info', 'source late', 'source working']);
   });
 
-  test('names one dead series, and still notices the death of the others', async () => {
+  test('reports one series that has stopped, and still notices when the other series stop', async () => {
     scene.machines.delete('force');
     await scene.pass(2 * MINUTE_MS);
     expect(await shown()).toEqual(['working flowing', 'late series-silent']);
@@ -77,7 +77,7 @@ describe('a source with a feed', () => {
     expect(await scene.untilNotice()).toBeLessThanOrEqual(2 * MINUTE_MS);
   });
 
-  test('takes a repeated time for silence', async () => {
+  test('treats readings with a frozen timestamp as no new readings', async () => {
     const frozenMs = scene.nowMs;
     scene.machines.clear();
     for (let minute = 0; minute < 70; minute++) {
@@ -87,7 +87,7 @@ describe('a source with a feed', () => {
     expect(titles()).toEqual(['The source "plant" is late', 'The source "plant" has stopped']);
   });
 
-  test('shows a short failure, and announces neither it nor a sleep', async () => {
+  test('shows a short failure, but sends no notification for it or after the computer has slept', async () => {
     scene.source = brokerDown;
     await scene.pass(20_000);
     expect(await shown()).toEqual(['stopped error', 'stopped source']);
@@ -98,7 +98,7 @@ describe('a source with a feed', () => {
     expect(scene.notices).toEqual([]);
   });
 
-  test('stays quiet while a connection keeps breaking', async () => {
+  test('limits notifications while a connection keeps breaking', async () => {
     for (let round = 0; round < 40; round++) {
       scene.source = brokerDown;
       await scene.pass(2 * MINUTE_MS);
@@ -110,7 +110,7 @@ describe('a source with a feed', () => {
     expect(titles().slice(3)).toEqual(['The source "plant" is working again']);
   });
 
-  test('announces once although the disk is full', async () => {
+  test('notifies only once even if the disk is full', async () => {
     vi.spyOn(scene.documents, 'save').mockRejectedValue(new Error('full'));
     scene.source = { error: errorOf('DISK_FULL'), hasFailed: true };
     await scene.pass(10 * MINUTE_MS);
@@ -143,7 +143,7 @@ describe('a broker with 50 feeds', () => {
     expect([scene.notices.length, scene.lines.length]).toEqual([2, 102]);
   });
 
-  test('gathers the machines that die while the broker lives', async () => {
+  test('groups the notifications for machines that stop while the broker keeps running', async () => {
     scene.machines.set('other', 1000);
     await scene.pass(5 * MINUTE_MS);
     expect(scene.lines).toHaveLength(50);
@@ -152,7 +152,7 @@ describe('a broker with 50 feeds', () => {
   });
 });
 
-test('counts a held value as data, until it is not confirmed', async () => {
+test('counts an unchanged value as data for as long as the source confirms it', async () => {
   scene.addSource();
   scene.send('valve');
   for (let minute = 0; minute < 90; minute++) {
@@ -163,7 +163,7 @@ test('counts a held value as data, until it is not confirmed', async () => {
   expect(await scene.untilNotice()).toBeLessThanOrEqual(2 * MINUTE_MS);
 });
 
-test('expects a daily file after a day, although the old files came quickly', async () => {
+test('expects a daily file once a day, even if the old files arrived in quick succession', async () => {
   scene.readsFiles = true;
   scene.addSource();
   for (let age = 30; age > 0; age--) {
@@ -188,7 +188,7 @@ test('announces a source that never gets a reading', async () => {
 const unknown: ConnectionPartView = { state: 'unknown', answeredAtMs: null, failing: [], why: 'Waiting.', remedy: null };
 const down: ConnectionPartView = { ...unknown, state: 'down', why: 'No answer at birch:443.', remedy: 'Open the port.' };
 
-test('without recent answers of the network, nothing is working, and no trouble begins or ends', async () => {
+test('without recent responses from the network, nothing is shown as working, and no problem starts or ends', async () => {
   const connection = [unknown];
   scene.machines.set('heat', 1000);
   scene.addFeed('mill', ['heat'], { connection });
@@ -221,7 +221,7 @@ test.each<[string, Partial<FeedFacts>]>([
   expect(scene.notices).toHaveLength(1);
 });
 
-test('a missed deadline makes a feed late, and gets no second notification', async () => {
+test('a missed deadline marks a feed as late, without a second notification', async () => {
   scene.machines.set('heat', 1000);
   scene.addFeed('press', ['heat'], { isOverdue: true });
   await scene.pass(10 * MINUTE_MS);

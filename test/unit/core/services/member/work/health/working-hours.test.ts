@@ -46,7 +46,7 @@ test.each([
   expect([scene.notices, scene.faults]).toEqual([[], []]);
 });
 
-test('the owner and the buyer hear of a missing shift, and of nothing more at night', async () => {
+test('the owner and the buyer are notified of a shift without readings, and get no more notifications at night', async () => {
   const { scene, until, work, causes } = plant();
   await work(1);
   await until(2, '07:33');
@@ -59,7 +59,7 @@ test('the owner and the buyer hear of a missing shift, and of nothing more at ni
   expect([scene.notices, await causes()]).toEqual([told, ['silent', 'source', 'overdue']]);
 });
 
-test('the alarm of an early stop ends with the shift, but a refused login is told at night', async () => {
+test('the alarm for an early stop ends with the shift, but a refused login is reported even at night', async () => {
   const { scene, until, work, causes } = plant();
   await work(1, '16:05');
   await until(1, '20:00');
@@ -68,7 +68,7 @@ test('the alarm of an early stop ends with the shift, but a refused login is tol
   expect(await causes()).toEqual(['error', 'source', 'off-hours']);
 });
 
-test('a shared source is silent at night only for the feed without hours', async () => {
+test('if two feeds share a source, silence at night is a problem only for the feed without working hours', async () => {
   const { scene, until, work, causes } = plant();
   scene.addFeed('cooler', ['cold']);
   scene.machines.set('cold', 5 * MINUTE_MS);
@@ -80,7 +80,7 @@ test('a shared source is silent at night only for the feed without hours', async
   expect(await causes()).toEqual(['silent', 'off-hours', 'source', 'off-hours']);
 });
 
-test("a daily file is missed in the shift after the next working day's", () => {
+test('a daily file counts as missing only when the second working day after the last file begins', () => {
   const isMissed = (nowMs: number) => hasLasted(26 * HOUR_MS, at(4, '17:00'), nowMs, calendar);
   expect([at(7, '16:00'), at(8, '07:00'), at(8, '07:31')].map(isMissed)).toEqual([false, false, true]);
 });
