@@ -5,7 +5,7 @@
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
-import { headlessSwitch, programWords } from '../core/adapters/system/own-process.ts';
+import { headlessSwitch, programArguments } from '../core/adapters/system/own-process.ts';
 
 export function isHeadless(argv: readonly string[]): boolean {
   return argv.includes(headlessSwitch);
@@ -26,12 +26,12 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
   // Keep Chromium's files apart from those of the windowed app.
   app.setPath('userData', join(app.getPath('userData'), 'headless'));
 
-  const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
+  const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((arg) => !isChromiumSwitch(arg));
   // A leading `--` marks the end of Electron's own switches, and is not part of the command (see own-process.ts).
   if (args[0] === '--') args.shift();
   // Chromium starts only after the entry point has finished. The process for a data source runs until it is stopped, so awaiting it here
   // keeps Chromium from starting. That saves two thirds of the process's memory.
-  if (process.platform === 'linux' && args[0] === programWords.source) await run(args).catch(() => process.exit(1));
+  if (process.platform === 'linux' && args[0] === programArguments.source) await run(args).catch(() => process.exit(1));
   let done = false;
   // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
   app.on('before-quit', (event) => {
@@ -52,13 +52,19 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
 
 /** The helper programs that Vouchsafe starts as child processes, keyed by the first argument that selects each of them. */
 const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
-  [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
-  [programWords.prover, () => (app.isPackaged ? importBundled('prover-process') : import('../core/adapters/proving/prover-process.ts'))],
+  [programArguments.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
   [
-    programWords.keeper,
+    programArguments.prover,
+    () => (app.isPackaged ? importBundled('prover-process') : import('../core/adapters/proving/prover-process.ts')),
+  ],
+  [
+    programArguments.keeper,
     () => (app.isPackaged ? importBundled('keeper-process') : import('../core/services/authority/keeper/keeper-process.ts')),
   ],
-  [programWords.source, () => (app.isPackaged ? importBundled('source-process') : import('../core/adapters/sources/source-process.ts'))],
+  [
+    programArguments.source,
+    () => (app.isPackaged ? importBundled('source-process') : import('../core/adapters/sources/source-process.ts')),
+  ],
 ]);
 
 /**
@@ -87,6 +93,6 @@ function importBundled<Module>(name: string): Promise<Module> {
 }
 
 /** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */
-function isChromiumSwitch(word: string): boolean {
-  return word === '--no-sandbox' || word.startsWith('--ozone-platform=');
+function isChromiumSwitch(arg: string): boolean {
+  return arg === '--no-sandbox' || arg.startsWith('--ozone-platform=');
 }

@@ -19,7 +19,7 @@ import { listingName } from '../core/operations/listings.ts';
 import { type Operation, operationsIn } from '../core/operations/operation.ts';
 import { operatorOperations } from '../core/operations/operator.ts';
 import { listedValidatorView } from '../core/operations/operator-views.ts';
-import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
+import { dryRunView, requirementDescriptionView } from '../core/operations/requests.ts';
 import {
   aboutView,
   done,
@@ -302,7 +302,7 @@ export const contract = {
   /** Opens the system's file manager at a file that the user has saved. */
   'file.show': main.action(z.strictObject({ path: z.string().max(4096) }), done),
   /** Checks a buyer's sample file against the conditions of a request. */
-  'file.try': data.query(z.strictObject({ file: fileToken, words: requirementWordsView }), dryRunView),
+  'file.try': data.query(z.strictObject({ file: fileToken, words: requirementDescriptionView }), dryRunView),
   'file.sample': main.action(nothing, fileView),
   /** Selects a file that the watched folder lists, for an import by hand. */
   'file.watched': main.action(z.strictObject({ name: z.string().max(255) }), fileView),
@@ -459,12 +459,12 @@ export const events = {
 export type EventName = keyof typeof events;
 export type EventOf<Name extends EventName> = z.infer<(typeof events)[Name]>;
 
-const words = z.string().max(400);
+const phraseText = z.string().max(400);
 /** The question that the secret window shows. When the window opens, it requests this question from the main process. */
 export const secretPurpose = z.discriminatedUnion('kind', [
   /** Shows a new recovery phrase, then asks for the three words at the positions in `confirm`. */
-  z.strictObject({ kind: z.literal('new-phrase'), phrase: words, confirm: z.array(z.int().min(0).max(23)).length(3) }),
-  z.strictObject({ kind: z.literal('show-phrase'), phrase: words }),
+  z.strictObject({ kind: z.literal('new-phrase'), phrase: phraseText, confirm: z.array(z.int().min(0).max(23)).length(3) }),
+  z.strictObject({ kind: z.literal('show-phrase'), phrase: phraseText }),
   z.strictObject({ kind: z.literal('enter-phrase') }),
   z.strictObject({ kind: z.literal('rehearse-phrase') }),
   z.strictObject({ kind: z.literal('unlock'), offersRecovery: z.boolean() }),

@@ -18,20 +18,20 @@ const catalogues: Readonly<Record<Language, Readonly<Record<string, string>>>> =
  * Returns the language that the user chose.
  * If the choice is `system`, returns the first supported language in `preferred`, or English if there is none.
  */
-export function chosenLanguage(wish: 'system' | Language, preferred: readonly string[]): Language {
-  if (wish !== 'system') return wish;
+export function chosenLanguage(choice: 'system' | Language, preferred: readonly string[]): Language {
+  if (choice !== 'system') return choice;
   return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';
 }
 
 /** Translates a sentence and fills in its values. */
 export function inLanguage(message: LocalizedText, language: Language): string {
-  return spoken(message, speech[language]);
+  return spoken(message, formatters[language]);
 }
 
 /** Removes hints at command-line options, such as " (--replace)", from a message. The app has its own controls for these options. */
 const withoutFlags = (template: string) => template.replaceAll(/ \(--[a-z-]+\)/g, '');
 
-function speechOf(language: Language): Speech {
+function createFormatter(language: Language): Speech {
   const catalogue = catalogues[language];
   // By default, Intl keeps three decimals, and would show 0.0004 as 0.
   const numbers = new Intl.NumberFormat(localeOf[language], { useGrouping: 'min2', maximumSignificantDigits: 17 });
@@ -43,4 +43,4 @@ function speechOf(language: Language): Speech {
   };
 }
 
-const speech: Readonly<Record<Language, Speech>> = { en: speechOf('en'), de: speechOf('de') };
+const formatters: Readonly<Record<Language, Speech>> = { en: createFormatter('en'), de: createFormatter('de') };

@@ -1,7 +1,7 @@
 /** Gives each kind of background service a translatable name, for error messages to the user. */
 import { type Sentence, say, verbatim } from '../core/base/sentence.ts';
 
-const words: Readonly<Record<string, Sentence>> = {
+const labels: Readonly<Record<string, Sentence>> = {
   vault: say`vault`,
   delegate: say`feeds and subscriptions`,
   data: say`data`,
@@ -16,6 +16,6 @@ const words: Readonly<Record<string, Sentence>> = {
   scheduler: say`backup`,
 };
 
-export function serviceWords(kind: string): Sentence {
-  return words[kind] ?? verbatim(kind);
+export function serviceLabel(kind: string): Sentence {
+  return labels[kind] ?? verbatim(kind);
 }

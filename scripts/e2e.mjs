@@ -62,17 +62,17 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
       '--eval',
       "import('./test/kit/crypto/ceremony-files.ts').then((kit) => kit.cachedKnownPowers(17))",
     ]);
-  return inSession(async (place, runNode) => {
-    const isolated = await canIsolate(place);
+  return inSession(async (folder, runNode) => {
+    const isolated = await canIsolate(folder);
     if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
     const variables = {
       VOUCHSAFE_E2E_PICTURES: String(pictures),
-      VOUCHSAFE_E2E_QUICK_CACHE: await usableCache(path.join(buildFolder, 'quick-proofs'), path.join(place, 'quick-proofs')),
+      VOUCHSAFE_E2E_QUICK_CACHE: await usableCache(path.join(buildFolder, 'quick-proofs'), path.join(folder, 'quick-proofs')),
     };
     const runStart = new Date().toISOString();
     // A single file is quicker without a copy of the sample.
     if (files.filter(usesSample).length > 1) {
-      variables.VOUCHSAFE_E2E_SAMPLE = path.join(place, 'sample');
+      variables.VOUCHSAFE_E2E_SAMPLE = path.join(folder, 'sample');
       const { code, ...times } = await timed((onStart) => runNode([sampleProgram], { isolated, variables, onStart }));
       if (code !== 0) return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
       recordResult({ run: runStart, file: sampleProgram, passed: true, ...times, setUpSeconds: times.seconds });
@@ -81,7 +81,7 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
     let worstCode = 0;
 
     async function runFile(file, worker) {
-      const report = path.join(place, `${encodeURIComponent(file)}.json`);
+      const report = path.join(folder, `${encodeURIComponent(file)}.json`);
       const vitest = [
         'node_modules/vitest/vitest.mjs',
         'run',
@@ -89,12 +89,12 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
         '--configLoader=native',
         '--project=e2e',
         // The test user cannot write to root's module cache.
-        `--fsModuleCachePath=${path.join(place, `vitest-${worker}`)}`,
+        `--fsModuleCachePath=${path.join(folder, `vitest-${worker}`)}`,
         quiet ? '--reporter=minimal' : '--reporter=verbose',
         '--reporter=json',
         `--outputFile.json=${report}`,
       ];
-      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && usesSample(file) ? path.join(place, 'sample', 'keyrings') : undefined;
+      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && usesSample(file) ? path.join(folder, 'sample', 'keyrings') : undefined;
       const { code, ...times } = await timed((onStart) =>
         runNode([...vitest, ...options], { isolated, worker, variables, keyrings, onStart }),
       );
@@ -116,9 +116,9 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
       }),
     );
     for (const name of files) testResults.push({ name, assertionResults: [], message: 'the run ended before this file' });
-    const screenshots = path.join(place, 'screenshots');
+    const screenshots = path.join(folder, 'screenshots');
     if (existsSync(screenshots)) cpSync(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
-    const report = path.join(place, 'report.json');
+    const report = path.join(folder, 'report.json');
     writeFileSync(report, JSON.stringify({ testResults }));
     return countReport('window tests', worstCode, report, args);
   });
@@ -132,9 +132,9 @@ function usesSample(file) {
 /** The words before the first of vitest's options select files, by a part of the path or as `PATH:LINE`. */
 function parseArguments(args) {
   const workersOption = args.find((arg) => /^--maxWorkers=[1-9]\d*$/.test(arg));
-  const words = args.filter((arg) => arg !== '--pictures' && arg !== workersOption);
-  const firstOption = words.findIndex((word) => word.startsWith('-'));
-  const filters = (firstOption < 0 ? words : words.slice(0, firstOption)).map((word) => word.replaceAll(path.sep, '/'));
+  const commandArgs = args.filter((arg) => arg !== '--pictures' && arg !== workersOption);
+  const firstOption = commandArgs.findIndex((word) => word.startsWith('-'));
+  const filters = (firstOption < 0 ? commandArgs : commandArgs.slice(0, firstOption)).map((word) => word.replaceAll(path.sep, '/'));
   const all = readdirSync(path.join(projectRoot, 'test', 'e2e'))
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `test/e2e/${name}`);
@@ -146,7 +146,7 @@ function parseArguments(args) {
     files: files.toSorted((one, other) => slowFiles.test(other) - slowFiles.test(one)),
     workers: workersOption === undefined ? defaultWorkers : Number(workersOption.split('=')[1]),
     pictures: args.includes('--pictures'),
-    options: words.slice(filters.length),
+    options: commandArgs.slice(filters.length),
   };
 }
 
@@ -164,9 +164,9 @@ async function usableCache(cache, copy) {
   return copy;
 }
 
-async function canIsolate(place) {
+async function canIsolate(folder) {
   if (process.platform !== 'linux') return false;
-  const probe = [`HOME=${place}`, ...isolation, 'true'];
+  const probe = [`HOME=${folder}`, ...isolation, 'true'];
   const { code } = await (isRoot ? asTestUser(['env', ...probe]) : run('env', probe, { stdio: 'ignore' }));
   return code === 0;
 }
@@ -177,34 +177,34 @@ async function canIsolate(place) {
  */
 export async function inSession(work) {
   await ensureSession();
-  const place = isRoot ? await folderForTestUser('vouchsafe-e2e-') : mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
+  const folder = isRoot ? await folderForTestUser('vouchsafe-e2e-') : mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
   try {
-    const cwd = isRoot ? await readableProject(place) : projectRoot;
-    const electron = isRoot ? await readableFolder(electronFolder(), path.join(place, 'electron')) : electronFolder();
+    const cwd = isRoot ? await readableProject(folder) : projectRoot;
+    const electron = isRoot ? await readableFolder(electronFolder(), path.join(folder, 'electron')) : electronFolder();
     const shared = {
       ...electronNodeEnvironment(),
       ELECTRON_OVERRIDE_DIST_PATH: electron,
-      XDG_CACHE_HOME: await usableCache(path.dirname(cacheFolder()), path.join(place, 'cache')),
-      VOUCHSAFE_E2E_SCREENSHOTS: path.join(place, 'screenshots'),
+      XDG_CACHE_HOME: await usableCache(path.dirname(cacheFolder()), path.join(folder, 'cache')),
+      VOUCHSAFE_E2E_SCREENSHOTS: path.join(folder, 'screenshots'),
     };
     if (isRoot) {
-      shared.NODE_COMPILE_CACHE = path.join(place, 'compiled');
-      await run('chown', [testUser, place]);
+      shared.NODE_COMPILE_CACHE = path.join(folder, 'compiled');
+      await run('chown', [testUser, folder]);
     }
     const program = path.join(electron, executableName());
-    return await work(place, async (args, { variables, ...desktop } = {}) => {
-      const home = mkdtempSync(path.join(place, 'h'));
+    return await work(folder, async (args, { variables, ...desktop } = {}) => {
+      const home = mkdtempSync(path.join(folder, 'h'));
       const environment = { ...shared, ...variables, VOUCHSAFE_E2E_FOLDER: home };
       try {
         if (process.platform !== 'linux') return (await run(program, args, { env: environment })).code;
-        const temporary = path.dirname(place);
+        const temporary = path.dirname(folder);
         return await runOnDesktop([program, ...args], { place: home, temporary, environment, owned: [home], cwd, ...desktop });
       } finally {
         rmSync(home, { recursive: true, force: true, maxRetries: 5 });
       }
     });
   } finally {
-    rmSync(place, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 

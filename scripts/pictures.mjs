@@ -12,9 +12,9 @@ export async function makePictures() {
 }
 
 function pictureTrade() {
-  return inSession(async (place, runNode) => {
+  return inSession(async (folder, runNode) => {
     const code = await runNode(['test/e2e/manual-pictures.ts']);
-    if (code === 0) cpSync(path.join(place, 'screenshots'), pictures, { recursive: true });
+    if (code === 0) cpSync(path.join(folder, 'screenshots'), pictures, { recursive: true });
     return code;
   });
 }

@@ -102,7 +102,7 @@ function checkNodeVersion() {
   );
 }
 
-async function main([name, ...words]) {
+async function main([name, ...commandArgs]) {
   const command = Object.hasOwn(commands, name ?? '') ? commands[name] : undefined;
   if (!command) {
     console.error(`usage: node scripts/run.mjs COMMAND [ARGUMENT ...]\ncommands: ${Object.keys(commands).join(', ')}`);
@@ -110,8 +110,8 @@ async function main([name, ...words]) {
   }
   checkNodeVersion();
   const { args, runOnNode } = headlessCommands.includes(name)
-    ? (await import('./setup/given-node.mjs')).takeNodeOption(words)
-    : { args: words };
+    ? (await import('./setup/given-node.mjs')).takeNodeOption(commandArgs)
+    : { args: commandArgs };
   if (command.isCommandLine && isMarkedReady()) return command.run(args, runOnNode);
   const { prepare, prepareCommandLine } = await import('./setup/prepare.mjs');
   if (command.isCommandLine) return (await prepareCommandLine()) || command.run(args, runOnNode);
@@ -120,9 +120,9 @@ async function main([name, ...words]) {
   return command.run(args, runOnNode);
 }
 
-function forbidden({ path: place = projectRoot, code }) {
+function forbidden({ path: folder = projectRoot, code }) {
   return new SetUpError(
-    `This command must change ${place}, but you may not (${code}).`,
+    `This command must change ${folder}, but you may not (${code}).`,
     'The command was not carried out; your data is not touched.',
     `Use a copy of ${projectRoot} that you may write to.\n` +
       'A read-only checkout runs the app, the demo and the command line after root has run this in it: node scripts/run.mjs setup',

@@ -53,8 +53,8 @@ export async function folderForTestUser(prefix) {
 }
 
 /** Returns the checkout if the test user can read it, and otherwise a copy in `place`. */
-export function readableProject(place) {
-  return readableFolder(projectRoot, path.join(place, 'project'), projectParts);
+export function readableProject(folder) {
+  return readableFolder(projectRoot, path.join(folder, 'project'), projectParts);
 }
 
 /** Returns `folder` if the test user can read its `parts`. Otherwise copies them to `copy`, and returns that. */

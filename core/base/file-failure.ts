@@ -27,7 +27,7 @@ export function systemReason(error: unknown): string | undefined {
   const { code, errcode, message, cause } = Object(error) as NodeJS.ErrnoException & { errcode?: number };
   if (errcode !== undefined) return sqliteReasons[errcode] ?? sqliteReasons[errcode & 0xff];
   if (/^(?:E[A-Z0-9]+|ERR_FS_\w+|UNKNOWN|Unknown system error.*)$/.test(String(code))) return code;
-  if (String(message).includes('IO error')) return levelReasons.find(([words]) => words.test(message))?.[1] ?? 'UNKNOWN';
+  if (String(message).includes('IO error')) return levelReasons.find(([pattern]) => pattern.test(message))?.[1] ?? 'UNKNOWN';
   return cause === undefined ? undefined : systemReason(cause);
 }
 

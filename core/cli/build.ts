@@ -84,7 +84,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Let the bundler drop this copy of `ws`. It is imported only by an ethers provider that Vouchsafe does not use.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), ...finishedJson()],
+    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), ...precomputedJson()],
   });
   await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();
@@ -118,7 +118,7 @@ function bundledChildren(): Plugin {
  * Replaces json-help.ts and json-fields.ts with their precomputed data, so that a command does not build the JSON schemas of all commands
  * when it starts.
  */
-function finishedJson(): Plugin[] {
+function precomputedJson(): Plugin[] {
   const finished = (id: RegExp, name: string, data: object): Plugin => ({
     name,
     load: { filter: { id }, handler: () => `export const ${name} = JSON.parse(${JSON.stringify(JSON.stringify(data))});` },

@@ -1,8 +1,8 @@
 /** Formats the commands that the output suggests as the next step. */
 
 /** Formats a command with its `--home` option, ready to paste into a shell. */
-export function command(words: string, home: string): string {
-  return `vouchsafe ${words} --home ${shellWord(home)}`;
+export function command(args: string, home: string): string {
+  return `vouchsafe ${args} --home ${shellWord(home)}`;
 }
 
 /** Quotes an argument for a POSIX shell, unless it is a plain path. */

@@ -4,7 +4,7 @@
  * A *private* name is one that the user has given to the address, or an unconfirmed one from an invitation.
  */
 import { english, type Sentence } from '../base/sentence.ts';
-import { type ConfirmedNameView, confirmedWords, privateWords } from '../operations/confirmed-names.ts';
+import { type ConfirmedNameView, describeConfirmedName, describePrivateName } from '../operations/confirmed-names.ts';
 import type { OfferView } from '../operations/offers.ts';
 import type { ResponseOf } from '../operations/table.ts';
 import type { Call } from '../services/member/work/member.ts';
@@ -14,7 +14,7 @@ export class PartyNames {
   readonly #private: ReadonlyMap<string, Sentence | null>;
 
   constructor(confirmed: readonly ConfirmedNameView[], people: ResponseOf<'person.names'>) {
-    this.#private = new Map(people.map((person) => [person.address, privateWords(person)]));
+    this.#private = new Map(people.map((person) => [person.address, describePrivateName(person)]));
     this.#confirmed = new Map(confirmed.map((view) => [view.address, view]));
   }
 
@@ -24,13 +24,13 @@ export class PartyNames {
   }
 
   /** Returns the best available name for display: confirmed, private, or "an unnamed member". */
-  words(address: string): string {
+  label(address: string): string {
     const confirmed = this.#confirmed.get(address);
-    return confirmed === undefined ? (this.privateWords(address) ?? 'an unnamed member') : english(confirmedWords(confirmed));
+    return confirmed === undefined ? (this.privateLabel(address) ?? 'an unnamed member') : english(describeConfirmedName(confirmed));
   }
 
   /** Returns the user's name for an address, or otherwise the unconfirmed one from an invitation. */
-  privateWords(address: string): string | undefined {
+  privateLabel(address: string): string | undefined {
     const label = this.#private.get(address);
     return label ? english(label) : undefined;
   }
@@ -40,7 +40,7 @@ export class PartyNames {
    * Print it without an indent, and before any text that the owner wrote, because a title or description could otherwise imitate it.
    */
   recordedBy(owner: string): string {
-    return `Recorded by ${this.words(owner)}`;
+    return `Recorded by ${this.label(owner)}`;
   }
 }
 

@@ -5,7 +5,7 @@
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';
-import { type MemberSignature, signedIn, type Verify } from './signing.ts';
+import { encodeSigningPrefix, type MemberSignature, type Verify } from './signing.ts';
 import { isValidSlot } from './vote.ts';
 
 const proposalTag = utf8('vouchsafe:rbft:propose:1');
@@ -37,7 +37,7 @@ export function proposalBytes(
   committee: Committee,
   { height, view, blockHash }: Pick<Proposal, 'height' | 'view' | 'blockHash'>,
 ): Uint8Array {
-  return signedIn(committee, proposalTag).uint(height, 8).uint(view, 8).fixed(fromHex(blockHash), 32).finish();
+  return encodeSigningPrefix(committee, proposalTag).uint(height, 8).uint(view, 8).fixed(fromHex(blockHash), 32).finish();
 }
 
 /** Returns whether a proposal is signed by a member of the group that proposes in the proposal's view. */

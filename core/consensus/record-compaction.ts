@@ -24,28 +24,28 @@ function neededInEpoch(records: readonly DurableRecord[], settledHeight: number)
   const kept = new Set([...viewRecords(epoch.slice(0, finalAt)), finalAt]);
   return epoch.filter((record, index) => {
     if (index > finalAt || kept.has(index) || record.kind === 'epoch') return true;
-    return (heightOf(record) ?? 0) > height;
+    return (getRecordHeight(record) ?? 0) > height;
   });
 }
 
 /** Inserts missing `epoch` records. Such a record is missing if the validator crashed right after it logged an epoch's last block. */
 function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
-  const whole: DurableRecord[] = [];
+  const completed: DurableRecord[] = [];
   const bodies = new Map<Hex, ProposedBlock>();
   let epoch = 0;
   for (const record of records) {
-    const last = whole.at(-1);
+    const last = completed.at(-1);
     if (record.kind === 'epoch' && last?.kind === 'epoch' && last.epoch === record.epoch) continue;
-    whole.push(record);
+    completed.push(record);
     if (record.kind === 'epoch') epoch = record.epoch;
     if (record.kind === 'body') bodies.set(record.block.hash, record.block);
     if (record.kind !== 'final') continue;
     const { height, blockHash } = record.certificate;
     const members = bodies.get(blockHash)?.nextMembers ?? null;
     for (const [hash, body] of bodies) if (body.height <= height) bodies.delete(hash);
-    if (members !== null) whole.push({ kind: 'epoch', epoch: ++epoch, start: { height, blockHash }, members });
+    if (members !== null) completed.push({ kind: 'epoch', epoch: ++epoch, start: { height, blockHash }, members });
   }
-  return whole;
+  return completed;
 }
 
 /**
@@ -54,16 +54,16 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
  */
 function viewRecords(records: readonly DurableRecord[]): number[] {
   let view = 0;
-  let risenAt = -1;
+  let highestViewAt = -1;
   records.forEach((record, index) => {
-    const own = viewOf(record) ?? 0;
-    if (own <= view) return;
-    view = own;
-    risenAt = index;
+    const recordView = getRecordView(record) ?? 0;
+    if (recordView <= view) return;
+    view = recordView;
+    highestViewAt = index;
   });
-  const last = (isMeant: (record: DurableRecord) => boolean) => records.findLastIndex((record) => isMeant(record));
+  const last = (matches: (record: DurableRecord) => boolean) => records.findLastIndex((record) => matches(record));
   return [
-    risenAt,
+    highestViewAt,
     last(({ kind }) => kind === 'view-change'),
     last((record) => record.kind === 'entry' && record.view === view),
     // Keep this `final` record, because the member may have entered the view through the record's COMMIT certificate.
@@ -73,7 +73,7 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
 }
 
 /** Returns the record's view, or null if it has none. When the member wrote the record, it was in this view or a higher one. */
-function viewOf(record: DurableRecord): number | null {
+function getRecordView(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':
       return record.vote.view;
@@ -95,7 +95,7 @@ function viewOf(record: DurableRecord): number | null {
   }
 }
 
-function heightOf(record: DurableRecord): number | null {
+function getRecordHeight(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':
       return record.vote.height;

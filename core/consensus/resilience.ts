@@ -47,7 +47,7 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
   const makesBlocks = voting.length >= quorum;
   // Find the smallest number of failed members that stops the chain.
   // In this worst case, the groups with the fewest spare members lose their majorities, until too few groups remain for a quorum.
-  const toStop = sumOfLeast(
+  const toStop = sumOfSmallest(
     voting.map(({ membersToSpare }) => membersToSpare + 1),
     groupsToSpare + 1,
   );
@@ -61,14 +61,14 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
     lyingGroupsMax,
     // A fork needs more than `lyingGroupsMax` unsafe groups. A group is unsafe if it can vote for two conflicting blocks.
     // That takes two majorities, and all members that belong to both majorities must be Byzantine.
-    liarsThatFork: sumOfLeast(
+    liarsThatFork: sumOfSmallest(
       strengths.map(({ members }) => 2 * majorityOf(members) - members),
       lyingGroupsMax + 1,
     ),
   };
 }
 
-function sumOfLeast(values: readonly number[], count: number): number {
+function sumOfSmallest(values: readonly number[], count: number): number {
   return values
     .toSorted((left, right) => left - right)
     .slice(0, count)

@@ -215,9 +215,9 @@ export class Runtime {
       // Meanwhile, its group still sends it Raft messages. Drop these messages, because an observer cannot verify them.
       if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
-      const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
-      if (!holds) this.#options.onRefused(from, message.kind);
-      return holds;
+      const isVerified = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
+      if (!isVerified) this.#options.onRefused(from, message.kind);
+      return isVerified;
     });
     if (authentic.length === 0) return;
     if (this.#machine !== null && self !== undefined) {

@@ -16,6 +16,6 @@ export interface MemberSignature {
 }
 
 /** Encodes the prefix of all signed bytes: the purpose tag, the network and the epoch. */
-export function signedIn(committee: Committee, tag: Uint8Array): Encoder {
+export function encodeSigningPrefix(committee: Committee, tag: Uint8Array): Encoder {
   return new Encoder().bytes(tag).fixed(committee.genesisBytes, 32).uint(committee.epoch, 8);
 }

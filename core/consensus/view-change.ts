@@ -5,7 +5,7 @@
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
-import { type MemberSignature, signedIn, type Verify } from './signing.ts';
+import { encodeSigningPrefix, type MemberSignature, type Verify } from './signing.ts';
 import { type Certificate, isCertificate, isValidSlot } from './vote.ts';
 
 const viewChangeTag = utf8('vouchsafe:rbft:statement:1');
@@ -58,7 +58,7 @@ export interface EpochStart {
 /** Returns the bytes that a member signs for a VIEW-CHANGE. */
 export function viewChangeBytes(committee: Committee, group: GroupId, viewChange: Omit<ViewChange, 'signature'>): Uint8Array {
   const { member, newView, finalHeight, finalHash, lock } = viewChange;
-  const encoder = signedIn(committee, viewChangeTag)
+  const encoder = encodeSigningPrefix(committee, viewChangeTag)
     .uint(group, 2)
     .uint(member, 2)
     .uint(newView, 8)
@@ -129,7 +129,9 @@ function isFinal(
  * Returns the highest final block that the VIEW-CHANGEs report.
  * Among the reported locks at the next height, also returns the lock with the highest view.
  */
-export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
+export function summarizeViewChanges(
+  viewChanges: readonly ViewChange[],
+): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
   let highest: ViewChange | undefined;
   for (const viewChange of viewChanges) if (highest === undefined || viewChange.finalHeight > highest.finalHeight) highest = viewChange;
   if (highest === undefined) return null;
@@ -155,7 +157,7 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
   for (const { member } of viewChanges) members.set(committee.groupOf(member), (members.get(committee.groupOf(member)) ?? 0) + 1);
   if (members.size !== committee.quorum) return false;
   if (![...members].every(([group, count]) => count === committee.majority(group))) return false;
-  const summary = summaryOf(viewChanges);
+  const summary = summarizeViewChanges(viewChanges);
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;

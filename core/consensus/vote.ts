@@ -7,7 +7,7 @@
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
 import { counterMax } from './limits.ts';
-import { type MemberSignature, signedIn, type Verify } from './signing.ts';
+import { encodeSigningPrefix, type MemberSignature, type Verify } from './signing.ts';
 
 const voteTag = utf8('vouchsafe:rbft:vote:1');
 
@@ -38,7 +38,7 @@ export interface Certificate extends Ballot {
 
 /** Returns the bytes that a member signs for a ballot. */
 export function voteBytes(committee: Committee, group: GroupId, { phase, height, view, blockHash }: Ballot): Uint8Array {
-  return signedIn(committee, voteTag)
+  return encodeSigningPrefix(committee, voteTag)
     .uint(group, 2)
     .uint(height, 8)
     .uint(view, 8)

@@ -168,7 +168,7 @@ function writeNonce(nonce: Uint8Array, index: number, last: boolean): void {
   nonce[11] = last ? 1 : 0;
 }
 
-const sealedWith = new WeakSet<Uint8Array>();
+const usedKeys = new WeakSet<Uint8Array>();
 
 /** Encrypts the chunks of one file in order. */
 export class FileSealer {
@@ -185,8 +185,8 @@ export class FileSealer {
    * @param context the encoded source context.
    */
   constructor(aead: Aead, encapsulatedKey: Uint8Array, context: Uint8Array, header: FileHeader) {
-    assert(!sealedWith.has(encapsulatedKey), 'every encryption attempt must use a fresh key');
-    sealedWith.add(encapsulatedKey);
+    assert(!usedKeys.has(encapsulatedKey), 'every encryption attempt must use a fresh key');
+    usedKeys.add(encapsulatedKey);
     this.#key = fileKey(aead, encapsulatedKey, header);
     this.#chunkBytes = header.chunkBytes;
     this.#context = context;

@@ -83,9 +83,9 @@ const words = (element: G1Element | G2Element | GtElement): Uint32Array => {
   assert(element instanceof Uint32Array, 'the element must come from the mcl engine');
   return element;
 };
-const element1 = (value: Uint32Array): G1Element => value as unknown as G1Element;
-const element2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
-const elementT = (value: Uint32Array): GtElement => value as unknown as GtElement;
+const asG1 = (value: Uint32Array): G1Element => value as unknown as G1Element;
+const asG2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
+const asGt = (value: Uint32Array): GtElement => value as unknown as GtElement;
 
 /**
  * Swaps the coefficients c0 and c1 of each Fp2 element. mcl writes c1 first, and our format has c0 first.
@@ -114,7 +114,7 @@ function pairingProduct(module: MclModule, factors: Parameters<PairingEngine['pa
   } finally {
     module.stackRestore(stack);
   }
-  return elementT(result);
+  return asGt(result);
 }
 
 function hashToG2(module: MclModule, message: Uint8Array, tag: string): G2Element {
@@ -135,7 +135,7 @@ function hashToG2(module: MclModule, message: Uint8Array, tag: string): G2Elemen
   } finally {
     module.stackRestore(stack);
   }
-  return element2(result);
+  return asG2(result);
 }
 
 function instantiate(module: MclModule): PairingEngine {
@@ -177,16 +177,16 @@ function instantiate(module: MclModule): PairingEngine {
     return result;
   };
   const decodeG1 = (bytes: Uint8Array) =>
-    element1(decode('G1', bytes, g1Bytes, g1Words, module._mclBnG1_deserialize, module._mclBnG1_serialize, module._mclBnG1_isZero));
+    asG1(decode('G1', bytes, g1Bytes, g1Words, module._mclBnG1_deserialize, module._mclBnG1_serialize, module._mclBnG1_isZero));
   const decodeG2 = (bytes: Uint8Array) =>
-    element2(decode('G2', bytes, g2Bytes, g2Words, module._mclBnG2_deserialize, module._mclBnG2_serialize, module._mclBnG2_isZero));
+    asG2(decode('G2', bytes, g2Bytes, g2Words, module._mclBnG2_deserialize, module._mclBnG2_serialize, module._mclBnG2_isZero));
 
   const decodeGt = (bytes: Uint8Array) => {
     // Check subgroup membership with gt-membership.ts, because mcl's own check takes three times as long.
     decodeGroupElement(bytes);
     const result = new Uint32Array(gtWords);
     module.callDeserialize(module._mclBnGT_deserialize, result, swapCoefficients(bytes));
-    return elementT(result);
+    return asGt(result);
   };
 
   /** The generators in their standard encodings (draft-irtf-cfrg-pairing-friendly-curves, section 4.2.1). */
@@ -203,22 +203,22 @@ function instantiate(module: MclModule): PairingEngine {
     name: 'mcl',
 
     g1,
-    addG1: (left, right) => element1(binary(module._mclBnG1_add, words(left), words(right))),
-    negateG1: (point) => element1(unary(module._mclBnG1_neg, words(point))),
-    multiplyG1: (point, scalar) => element1(binary(module._mclBnG1_mulCT, words(point), scalarOf(scalar))),
+    addG1: (left, right) => asG1(binary(module._mclBnG1_add, words(left), words(right))),
+    negateG1: (point) => asG1(unary(module._mclBnG1_neg, words(point))),
+    multiplyG1: (point, scalar) => asG1(binary(module._mclBnG1_mulCT, words(point), scalarOf(scalar))),
 
     g2,
-    addG2: (left, right) => element2(binary(module._mclBnG2_add, words(left), words(right))),
-    subtractG2: (left, right) => element2(binary(module._mclBnG2_sub, words(left), words(right))),
-    multiplyG2: (point, scalar) => element2(binary(module._mclBnG2_mulCT, words(point), scalarOf(scalar))),
+    addG2: (left, right) => asG2(binary(module._mclBnG2_add, words(left), words(right))),
+    subtractG2: (left, right) => asG2(binary(module._mclBnG2_sub, words(left), words(right))),
+    multiplyG2: (point, scalar) => asG2(binary(module._mclBnG2_mulCT, words(point), scalarOf(scalar))),
     hashToG2: (message, tag) => hashToG2(module, message, tag),
 
     get gt() {
       return gt();
     },
-    multiplyGt: (left, right) => elementT(binary(module._mclBnGT_mul, words(left), words(right))),
-    divideGt: (left, right) => elementT(binary(module._mclBnGT_div, words(left), words(right))),
-    powerGt: (base, exponent) => elementT(binary(module._mclBnGT_pow, words(base), scalarOf(exponent))),
+    multiplyGt: (left, right) => asGt(binary(module._mclBnGT_mul, words(left), words(right))),
+    divideGt: (left, right) => asGt(binary(module._mclBnGT_div, words(left), words(right))),
+    powerGt: (base, exponent) => asGt(binary(module._mclBnGT_pow, words(base), scalarOf(exponent))),
     equalGt: (left, right) => module.callGetter2(module._mclBnGT_isEqual, words(left), words(right)) === 1,
 
     pairingProduct: (...factors) => pairingProduct(module, factors),

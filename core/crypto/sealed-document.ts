@@ -87,7 +87,7 @@ export async function sealDocument(ports: SealingPorts, name: string, lock: Docu
     .uint(cost.lanes, 1)
     .fixed(salt, saltBytes)
     .finish();
-  const { key, check } = await keysOf(ports, lock, salt, cost);
+  const { key, check } = await deriveKeys(ports, lock, salt, cost);
   const body = new Uint8Array(plaintext.length + aeadTagBytes);
   ports.aead.key(key).sealInto(body, new Uint8Array(aeadNonceBytes), associatedData(name, header), plaintext);
   return concatBytes(header, headerDigest(header), check, body);
@@ -143,7 +143,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
       },
       { data: { name, ...cost } },
     );
-  const { key, check } = await keysOf(ports, lock, salt, cost);
+  const { key, check } = await deriveKeys(ports, lock, salt, cost);
   const bodyStart = headerBytes + headerDigestBytes + checkBytes;
   if (!equalBytes(check, sealed.subarray(headerBytes + headerDigestBytes, bodyStart))) throw wrongLock(name, lock);
   const body = sealed.subarray(bodyStart);
@@ -185,7 +185,7 @@ function isCostAllowed(cost: PassphraseCost): boolean {
   );
 }
 
-async function keysOf(
+async function deriveKeys(
   ports: SealingPorts,
   lock: DocumentLock,
   salt: Uint8Array,

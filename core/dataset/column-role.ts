@@ -13,7 +13,7 @@ export interface NamedColumn {
 }
 
 /** Each pattern tests one word in lower case. A German compound, or a name without separators, has its meaning at its end. */
-const words: readonly (readonly [ColumnRole, RegExp])[] = [
+const rolePatterns: readonly (readonly [ColumnRole, RegExp])[] = [
   [
     'counter',
     /(count(er|s)?|cnt|z(ä|ae|a)hler(stand)?|st(ü|ue)ck(zahl)?|anzahl|stunden|teile|totali[sz]er|odometer|uptime|runtime)$|^(parts|pieces|pcs|stk|qty|ctr|cycles|zyklen|strokes|shots|rejects|scrap|ausschuss|produced|pulses|hours|seq|sequence|energy|energie|[km]?wh)$/,
@@ -46,7 +46,7 @@ const LEVELS_MAX = 12;
 /** A code or a state stays the same for this many readings, on average. */
 const RUN_MIN = 4;
 
-function wordsOf(name: string): string[] {
+function splitIntoWords(name: string): string[] {
   const spaced = name.normalize('NFC').replace(/(?<=\p{Ll})(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll}{2})/gu, ' ');
   return (
     spaced
@@ -64,7 +64,7 @@ function ownWords(path: string): string[] {
   const parts = path
     .replace(/[\w-]+=[^,./]*/g, '')
     .split(/[./]/)
-    .map(wordsOf);
+    .map(splitIntoWords);
   return parts.findLast((part) => !/^(|value|val|wert|pv|cv|acc)$/.test(part.join(''))) ?? [];
 }
 
@@ -76,7 +76,7 @@ export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | n
   if (energyUnit.test(unit)) return 'counter';
   if (!amountUnit.test(unit)) return 'measurement';
   const all = [series ?? '', title].flatMap(ownWords);
-  const lastRole = (some: string[]) => some.flatMap((word) => words.find(([, pattern]) => pattern.test(word))?.[0] ?? []).at(-1);
+  const lastRole = (some: string[]) => some.flatMap((word) => rolePatterns.find(([, pattern]) => pattern.test(word))?.[0] ?? []).at(-1);
   return lastRole(all.filter((word) => !qualifiers.test(word))) ?? lastRole(all) ?? null;
 }
 
@@ -85,8 +85,8 @@ export function roleByValues(values: readonly number[], reportsChanges = false):
   let rises = 0;
   let resets = 0;
   let dips = 0;
-  for (const [place, value] of values.entries()) {
-    const before = values[place - 1] ?? value;
+  for (const [index, value] of values.entries()) {
+    const before = values[index - 1] ?? value;
     if (value > before) rises++;
     else if (value < before && value < RESET_SHARE * before) resets++;
     else if (value < before) dips++;

@@ -11,8 +11,8 @@ import { english } from '../base/sentence.ts';
 import { advanceBuying, saveBought } from '../services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../services/member/data/datasets/tables.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { createParticipant } from '../services/member/home/participant-home.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
+import { createMemberHome } from '../services/member/home/participant-home.ts';
 import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { advanceSale, draftSale, tryRequest } from '../services/member/selling/offers/offers.ts';
 import { networkIn } from '../services/network/renewal.ts';
@@ -29,7 +29,7 @@ import { whenVisible } from './when-visible.ts';
 /** The starting balance of the owner and of the buyer, in wei. */
 const FUNDS = 10n * PRICE;
 
-interface Scene {
+interface DemoContext {
   readonly plan: StoryPlan;
   /** The first company's folder. */
   readonly home: string;
@@ -39,75 +39,75 @@ interface Scene {
   readonly warnings: string[];
 }
 
-interface Trading extends Scene {
-  readonly owner: Participant;
-  readonly buyer: Participant;
+interface TradeContext extends DemoContext {
+  readonly owner: OpenHome;
+  readonly buyer: OpenHome;
   readonly datasetId: Hex;
 }
 
 /** Runs all stages with `count` companies. @throws `DataNotFitting`, and the AppErrors of the steps */
 export function playAuthorities(plan: StoryPlan, network: NetworkPlan, count: number, listener: StoryListener): Promise<void> {
   const companies = new DemoCompanies(network);
-  const scene: Scene = { plan, home: network.home, companies, listener, warnings: [] };
+  const context: DemoContext = { plan, home: network.home, companies, listener, warnings: [] };
   return companies.run(async () => {
     listener.stage(1, `${count} companies create a network`);
     await companies.found(count);
-    await checkAllWork(scene);
-    await showReaders(scene, ['the owner']);
+    await checkAllHoldShares(context);
+    await showReaders(context, ['the owner']);
 
     listener.stage(2, 'Join the network');
-    await withMember(scene, 'owner', (owner) => withMember(scene, 'consumer', (buyer) => playMembers(scene, owner, buyer)));
+    await withMember(context, 'owner', (owner) => withMember(context, 'consumer', (buyer) => playMembers(context, owner, buyer)));
   });
 }
 
-async function playMembers(scene: Scene, owner: Participant, buyer: Participant): Promise<void> {
-  const { plan, companies, listener } = scene;
-  await showReaders(scene, ['the owner']);
+async function playMembers(context: DemoContext, owner: OpenHome, buyer: OpenHome): Promise<void> {
+  const { plan, companies, listener } = context;
+  await showReaders(context, ['the owner']);
 
   listener.stage(3, 'Run a ceremony');
   const members = [
-    { name: 'Ada', participant: owner },
-    { name: 'Carl', participant: buyer },
+    { name: 'Ada', openHome: owner },
+    { name: 'Carl', openHome: buyer },
   ];
   await playCeremony({ withOperator: (work) => companies.withOperator(work), members }, listener);
-  await showReaders(scene, ['the owner']);
+  await showReaders(context, ['the owner']);
 
   listener.stage(4, 'Trade');
   const { datasetId } = await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() });
   await advanceTable(owner, datasetId, { onState: (state) => listener.done(`the dataset is ${state}`) });
-  const trading = { ...scene, owner, buyer, datasetId };
+  const trading = { ...context, owner, buyer, datasetId };
   await sell(trading, { confirm: true });
-  await showReaders(scene);
+  await showReaders(context);
   await playFailures(trading);
   await playVerdict(trading);
 }
 
-async function playFailures(trading: Trading): Promise<void> {
+async function playFailures(trading: TradeContext): Promise<void> {
   const { companies, listener, warnings } = trading;
   const [liar, lost] = companies.present.slice(-2) as [Company, Company];
-  const isNamed = ({ name }: Company) => warnings.some((warning) => warning.startsWith(name));
+  const hasWarningAbout = ({ name }: Company) => warnings.some((warning) => warning.startsWith(name));
 
   listener.stage(5, `${lost.name} loses its computer`);
   await companies.lose(lost);
   await sell(trading, { confirm: true });
-  listener.check(`the buyer got a warning about ${lost.name}`, isNamed(lost));
+  listener.check(`the buyer got a warning about ${lost.name}`, hasWarningAbout(lost));
   await showReaders(trading);
 
   listener.stage(6, `${liar.name} lies`);
   await companies.corrupt(liar);
   await sell(trading, { confirm: true });
-  listener.check(`the buyer got a warning about ${liar.name}`, isNamed(liar));
+  listener.check(`the buyer got a warning about ${liar.name}`, hasWarningAbout(liar));
   await showReaders(trading);
 
   listener.stage(7, `The majority replaces ${liar.name} and ${lost.name}`);
   await companies.replace([liar, lost]);
   const { accounts } = await companies.state();
   listener.check('the contract lists neither of the two', !accounts.includes(liar.account) && !accounts.includes(lost.account));
-  await checkAllWork(trading);
+  await checkAllHoldShares(trading);
   await showReaders(trading);
 }
 
-async function playVerdict(trading: Trading): Promise<void> {
+async function playVerdict(trading: TradeContext): Promise<void> {
   const { companies, listener, buyer } = trading;
   listener.stage(8, 'Judge a sale that the buyer does not confirm');
   const offerId = await sell(trading, { confirm: false });
@@ -135,7 +135,7 @@ async function playVerdict(trading: Trading): Promise<void> {
 }
 
 /** Publishes a new request, sells the dataset to the buyer, and returns the offer's id. */
-async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { confirm }: { confirm: boolean }): Promise<bigint> {
+async function sell({ plan, listener, owner, buyer, datasetId }: TradeContext, { confirm }: { confirm: boolean }): Promise<bigint> {
   const deadline = Number(await buyer.trade.timeSeconds()) + 7 * DAY_SECONDS;
   const terms = { price: PRICE.toString(), deadline, exclusiveUntil: 0, everyReading: false };
   const { requestId } = await saveRequestDraft(buyer, await requirementFor(plan), terms, 0);
@@ -161,33 +161,33 @@ async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { conf
 }
 
 /** Creates a member, approves its application, sends it coins and enrols it. Then runs `work` as that member. */
-async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (member: Participant) => Promise<void>): Promise<void> {
-  const { plan, companies, listener, warnings } = scene;
+async function withMember(context: DemoContext, role: 'owner' | 'consumer', work: (member: OpenHome) => Promise<void>): Promise<void> {
+  const { plan, companies, listener, warnings } = context;
   const name = role === 'owner' ? 'owner' : 'buyer';
-  const { participant } = await createParticipant({
+  const { openHome } = await createMemberHome({
     home: join(plan.folder, role),
     lock: plan.lock,
-    networkFile: (await networkIn(scene.home)).text,
+    networkFile: (await networkIn(context.home)).text,
     onFaultyAuthority(_, warning) {
       warnings.push(english(warning));
       listener.done(`warning for the ${name}: ${english(warning)}`);
     },
   });
   try {
-    const { address } = participant.keysOf(0).account;
-    const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
+    const { address } = openHome.keysOf(0).account;
+    const { applicationId } = await openHome.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
     for (const { home } of companies.present)
       await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
     await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
-    await participant.membership.enrol(1);
-    listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => participant.chain.entity(address))) !== null);
-    await work(participant);
+    await openHome.membership.enrol(1);
+    listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => openHome.chain.entity(address))) !== null);
+    await work(openHome);
   } finally {
-    await participant.close();
+    await openHome.close();
   }
 }
 
-async function checkAllWork({ home, listener }: Scene): Promise<void> {
+async function checkAllHoldShares({ home, listener }: DemoContext): Promise<void> {
   const { members } = await surveyAuthorities(home);
   listener.check(
     `each company holds a share: ${members.map(({ name }) => name).join(', ')}`,
@@ -195,7 +195,7 @@ async function checkAllWork({ home, listener }: Scene): Promise<void> {
   );
 }
 
-async function showReaders({ companies, listener }: Scene, members = ['the owner', 'the buyer']): Promise<void> {
+async function showReaders({ companies, listener }: DemoContext, members = ['the owner', 'the buyer']): Promise<void> {
   const { threshold, accounts } = await companies.state();
   const readers = [...members, ...companies.readers().map(({ name }) => `${name} as a judge`)];
   listener.done(

@@ -4,18 +4,18 @@
  * The stage is only a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes.
  */
 import { english } from '../base/sentence.ts';
-import type { Participant } from '../services/member/home/participant.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../services/member/membership/network/ceremony-contribution.ts';
 import type { NetworkOperator } from '../services/operator/operator.ts';
 import type { CeremonyWatch } from '../sharing/ceremony.ts';
 import type { StoryListener } from './story-parts.ts';
 
-interface CeremonyCast {
+interface CeremonyParties {
   withOperator<Result>(work: (operator: NetworkOperator) => Promise<Result>): Promise<Result>;
-  readonly members: readonly { readonly name: string; readonly participant: Participant }[];
+  readonly members: readonly { readonly name: string; readonly openHome: OpenHome }[];
 }
 
-export async function playCeremony({ withOperator, members }: CeremonyCast, listener: StoryListener): Promise<void> {
+export async function playCeremony({ withOperator, members }: CeremonyParties, listener: StoryListener): Promise<void> {
   let shown = '';
   const watch: CeremonyWatch = {
     onProgress(step) {
@@ -26,13 +26,13 @@ export async function playCeremony({ withOperator, members }: CeremonyCast, list
   await withOperator(({ ceremony }) => ceremony.begin({ isRehearsal: true }, watch));
   listener.done('an authority hosts a ceremony for a small circuit');
   do {
-    for (const { name, participant } of members) {
-      const { phase, code } = await contribute(participant, name, watch);
+    for (const { name, openHome } of members) {
+      const { phase, code } = await contribute(openHome, name, watch);
       listener.done(`"${name}" (a self-chosen name) contributed to phase ${phase}: ${code}`);
     }
-    for (const { name, participant } of members.slice(0, 1)) {
-      const { open, mine } = await ceremonyState(participant);
-      if (open !== null) await checkOpenCeremony(participant, open, watch);
+    for (const { name, openHome } of members.slice(0, 1)) {
+      const { open, mine } = await ceremonyState(openHome);
+      if (open !== null) await checkOpenCeremony(openHome, open, watch);
       const isIncluded = open?.contributors.some(({ phase, code }) => phase === open.phase && mine.includes(code)) ?? false;
       listener.check(`the latest files are valid and include the contribution of "${name}"`, isIncluded);
     }

@@ -11,12 +11,12 @@ import { poll } from '../adapters/system/polling.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
 import type { FeedView } from '../operations/feeds.ts';
-import type { Participant } from '../services/member/home/participant.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
 import { ReopeningProgram } from '../services/member/program/reopening-program.ts';
 import type { Call } from '../services/member/work/member.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
-import { HOUR_MS, patience, readParquetFiles, writeLines } from './other-programs.ts';
-import { person } from './story.ts';
+import { demoPolling, HOUR_MS, readParquetFiles, writeLines } from './other-programs.ts';
+import { setUpMember } from './story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 
 const EVERY_MS = 10_000;
@@ -37,10 +37,10 @@ interface SoldFeed {
 
 /** Runs all stages. @throws the AppErrors of the steps */
 export function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: StoryListener): Promise<void> {
-  return withPrograms(plan.lock, listener, async (running) => {
+  return withPrograms(plan.lock, listener, async (startProgram) => {
     listener.stage(1, 'Join the network');
-    const owner = await running(await person(plan, 'owner', 'Ada Owner', entityRoles.owner, listener));
-    const buyer = await running(await person(plan, 'consumer', 'Carl Consumer', entityRoles.consumer, listener));
+    const owner = await startProgram(await setUpMember(plan, 'owner', 'Ada Owner', entityRoles.owner, listener));
+    const buyer = await startProgram(await setUpMember(plan, 'consumer', 'Carl Consumer', entityRoles.consumer, listener));
     await sellFeed(plan.folder, owner, buyer, listener);
   });
 }
@@ -52,20 +52,20 @@ export function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: Sto
 export async function withPrograms(
   lock: StoryPlan['lock'],
   listener: StoryListener,
-  work: (running: (participant: Participant) => Promise<Call>) => Promise<void>,
+  work: (startProgram: (openHome: OpenHome) => Promise<Call>) => Promise<void>,
 ): Promise<void> {
   const programs: ReopeningProgram[] = [];
   const failed = Promise.withResolvers<never>();
   const host = { notify: () => undefined, log: (line: string) => listener.progress(line), translate: english };
-  const running = async (participant: Participant): Promise<Call> => {
-    await participant.close();
-    const program = new ReopeningProgram({ home: participant.home, lock }, host, new Map(), failed.reject);
+  const startProgram = async (openHome: OpenHome): Promise<Call> => {
+    await openHome.close();
+    const program = new ReopeningProgram({ home: openHome.home, lock }, host, new Map(), failed.reject);
     programs.push(program);
     await program.open();
     return (name, request) => program.use(({ call }) => call(name, request));
   };
   try {
-    await Promise.race([work(running), failed.promise]);
+    await Promise.race([work(startProgram), failed.promise]);
   } finally {
     await Promise.all(programs.map((program) => program.stop(async () => undefined)));
   }
@@ -74,7 +74,7 @@ export async function withPrograms(
 /** Runs stages 2 to 6, from the machine's first readings to the table in the buyer's folder. */
 export async function sellFeed(demoFolder: string, owner: Call, buyer: Call, listener: StoryListener): Promise<SoldFeed> {
   const fromMs = (Math.floor(Date.now() / HOUR_MS) - HOURS.length) * HOUR_MS;
-  const hours = HOURS.map((hour) => readingsOf(fromMs, hour));
+  const hours = HOURS.map((hour) => generateReadings(fromMs, hour));
 
   listener.stage(2, 'A machine writes four hours');
   await writeReadings(owner, hours.flat(), listener);
@@ -101,19 +101,19 @@ export async function buyFirstHour(demoFolder: string, buyer: Call, { link, from
   const folder = resolve(demoFolder, 'first-hour');
   const terms = { budget: String(PRICE), fromMs, untilMs: fromMs + HOUR_MS, path: folder };
   const { subscriptionId } = await buyer('subscription.add', { listing: link, pseudonymIndex: 0, ...terms });
-  const spentOnPaid = async () => {
+  const readSpentIfPaid = async () => {
     const { recent, spent } = await buyer('subscription.get', { subscriptionId });
     return recent.some(({ startMs, state }) => startMs === fromMs && state === 'paid') ? BigInt(spent) : undefined;
   };
-  listener.check(`the new member has paid ${formatCoins(PRICE)} coins for hour 1`, (await poll(spentOnPaid, patience)) === PRICE);
-  await showFolder(folder, [readingsOf(fromMs, 0)], listener);
+  listener.check(`the new member has paid ${formatCoins(PRICE)} coins for hour 1`, (await poll(readSpentIfPaid, demoPolling)) === PRICE);
+  await showFolder(folder, [generateReadings(fromMs, 0)], listener);
 }
 
 /**
  * Generates one hour of temperature readings.
  * The simulated press runs between 60 and 80 degrees, and overheats for five minutes in `HOT_HOUR`.
  */
-function readingsOf(fromMs: number, hour: number): Reading[] {
+function generateReadings(fromMs: number, hour: number): Reading[] {
   return Array.from({ length: HOUR_MS / EVERY_MS }, (_, row) => {
     const heat = hour === HOT_HOUR && row >= 100 && row < 130 ? 55 : 0;
     const temperature = Number((70 + heat + 10 * Math.sin(hour + row / 40)).toFixed(1));
@@ -124,7 +124,7 @@ function readingsOf(fromMs: number, hour: number): Reading[] {
 async function writeReadings(owner: Call, readings: readonly Reading[], listener: StoryListener): Promise<void> {
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const { token } = await owner('source.add', { name: NAME, url: `influx://${address}` });
-  await poll(async () => (await owner('source.get', { name: NAME })).state !== 'stopped' || undefined, patience);
+  await poll(async () => (await owner('source.get', { name: NAME })).state !== 'stopped' || undefined, demoPolling);
   listener.done(`a source listens for InfluxDB's write API at ${address}`);
   const body = readings.map(({ time, temperature }) => `${NAME} temperature=${temperature} ${time.getTime()}\n`).join('');
   listener.check(`the source has ${readings.length} readings on disk`, await writeLines(address, token ?? '', body));
@@ -166,7 +166,7 @@ async function showPayments(owner: Call, buyer: Call, subscriptionId: string, fr
     }
     return { feed, subscription, isDone: paid.length >= 3 && statesIn(feed.recent).filter((state) => state === 'sold').length >= 3 };
   };
-  await poll(async () => (await attempt()).isDone || undefined, patience);
+  await poll(async () => (await attempt()).isDone || undefined, demoPolling);
   const { feed, subscription } = await attempt();
   listener.check(
     `hour ${HOT_HOUR + 1} misses the conditions, and the other three are sold`,
@@ -186,7 +186,7 @@ async function showPayments(owner: Call, buyer: Call, subscriptionId: string, fr
 async function showFolder(folder: string, hours: readonly (readonly Reading[])[], listener: StoryListener): Promise<void> {
   // The Delta table's log folder does not exist until the first delivery is written.
   const commits = async () => (await readdir(join(folder, '_delta_log')).catch(() => [])).filter((name) => name.endsWith('.json')).length;
-  await poll(async () => (await commits()) >= hours.length || undefined, { ...patience, forMs: 60_000 });
+  await poll(async () => (await commits()) >= hours.length || undefined, { ...demoPolling, forMs: 60_000 });
   listener.check('the Delta table has one commit for each paid hour', (await commits()) === hours.length);
   const found = await readParquetFiles(folder);
   listener.check(`it holds exactly the ${hours.flat().length} readings that were bought`, isDeepStrictEqual(found, hours));

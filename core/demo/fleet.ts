@@ -12,7 +12,7 @@ import { freePorts } from '../adapters/system/free-ports.ts';
 import { poll } from '../adapters/system/polling.ts';
 import { type Template, templateText } from '../sharing/listings/template.ts';
 import type { NodeStory } from './nodes.ts';
-import { HOUR_MS, patience, readParquetFiles, writeLines } from './other-programs.ts';
+import { demoPolling, HOUR_MS, readParquetFiles, writeLines } from './other-programs.ts';
 
 const MINUTE_MS = 60_000;
 const HOURS = 3;
@@ -80,8 +80,8 @@ export async function playFleet(story: NodeStory): Promise<void> {
   const code = await inviteCustomers(story);
   listener.check(`the maker has needed ${operators.commands} commands`, operators.commands <= MAKER_COMMANDS_MAX);
 
-  for (const [place, customer] of customers.entries()) {
-    listener.stage(2 + place, `${customer.name} gets its file, and the code by phone`);
+  for (const [index, customer] of customers.entries()) {
+    listener.stage(2 + index, `${customer.name} gets its file, and the code by phone`);
     await supplyPress(story, customer, code, { fromMs, untilMs: nowMs });
   }
 
@@ -101,18 +101,28 @@ export async function playFleet(story: NodeStory): Promise<void> {
  * Returns the code that the maker gives each customer by phone, to show that the invitation is authentic.
  */
 async function inviteCustomers({ folder, operators }: NodeStory): Promise<string> {
-  const at = (name: string) => resolve(folder, name);
+  const pathTo = (name: string) => resolve(folder, name);
   const { name } = pressTemplate;
-  await writeFile(at('presses.json'), templateText(pressTemplate));
-  await writeFile(at('customers.csv'), ['name', ...customers.map((customer) => customer.name), ''].join('\n'));
+  await writeFile(pathTo('presses.json'), templateText(pressTemplate));
+  await writeFile(pathTo('customers.csv'), ['name', ...customers.map((customer) => customer.name), ''].join('\n'));
 
   await operators.foundAlone('Maker');
-  const ownFile = at('maker.vouchsafe-invitation');
+  const ownFile = pathTo('maker.vouchsafe-invitation');
   const { networkCode } = networkInvitation.parse(await operators.run('server', ['node', 'invite', '--for', 'Maker', '--out', ownFile]));
   await operators.run('maker', ['join', '--network', ownFile, '--network-code', networkCode]);
-  await operators.show('maker', ['fleet', 'create', name, '--template', at('presses.json'), '--into', at('table')]);
-  const inviting = ['fleet', 'invite', name, '--list', at('customers.csv'), '--network-home', at('server'), '--out', at('invitations')];
-  const { code } = fleetInvitations.parse(await operators.run('maker', inviting));
+  await operators.show('maker', ['fleet', 'create', name, '--template', pathTo('presses.json'), '--into', pathTo('table')]);
+  const inviteArgs = [
+    'fleet',
+    'invite',
+    name,
+    '--list',
+    pathTo('customers.csv'),
+    '--network-home',
+    pathTo('server'),
+    '--out',
+    pathTo('invitations'),
+  ];
+  const { code } = fleetInvitations.parse(await operators.run('maker', inviteArgs));
   await operators.startProgram('maker');
   return code;
 }
@@ -147,7 +157,7 @@ async function awaitRows({ listener }: NodeStory, table: string): Promise<Row[]>
     rows = found;
     return rows.length >= customers.length * HOURS * 60 || undefined;
   };
-  await poll(attempt, { ...patience, everyMs: 1000 });
+  await poll(attempt, { ...demoPolling, everyMs: 1000 });
   return rows.toSorted(
     (left, right) => Number(left.time) - Number(right.time) || String(left.machine).localeCompare(String(right.machine)),
   );
@@ -156,15 +166,15 @@ async function awaitRows({ listener }: NodeStory, table: string): Promise<Row[]>
 function checkRows({ listener }: NodeStory, rows: readonly Row[], fromMs: number): void {
   const minuteOf = ({ time }: Row) => (Number(time) - fromMs) / MINUTE_MS;
   const titles = ['time', 'machine', 'temperature', 'pressure', 'template_check'];
-  const lineOf = (cells: readonly unknown[]) =>
+  const formatLine = (cells: readonly unknown[]) =>
     cells
       .map((cell) => String(cell ?? '').padEnd(18))
       .join('')
       .trimEnd();
   listener.done('the row of minute 20 in each hour:');
-  listener.progress(lineOf(titles));
+  listener.progress(formatLine(titles));
   for (const row of rows.filter((each) => minuteOf(each) % 60 === 20))
-    listener.progress(lineOf([new Date(Number(row.time)).toISOString().slice(0, 16), ...titles.slice(1).map((title) => row[title])]));
+    listener.progress(formatLine([new Date(Number(row.time)).toISOString().slice(0, 16), ...titles.slice(1).map((title) => row[title])]));
 
   const measured = minutes(HOURS * 60).flatMap((minute) =>
     customers.map(({ name, readingAt }) => ({ minute, machine: `${name}/press1`, ...readingAt(minute) })),

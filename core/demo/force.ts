@@ -12,7 +12,7 @@ import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts'
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { requireDataset } from '../services/member/data/datasets/datasets.ts';
-import { openParticipant } from '../services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../services/member/home/participant-home.ts';
 import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { sendSale } from '../services/member/selling/offers/offers.ts';
 import type { DataNotFitting } from './sale.ts';
@@ -24,7 +24,7 @@ export async function forceRefusals(
   { requestId, datasetId, positions }: DataNotFitting,
   listener: StoryListener,
 ): Promise<void> {
-  const owner = await openParticipant({ home: join(plan.folder, 'owner'), lock: plan.lock });
+  const owner = await unlockMemberHome({ home: join(plan.folder, 'owner'), lock: plan.lock });
   try {
     const commitment = await (await owner.tables).commitment(await requireDataset(owner, datasetId));
     const { requirement } = await requirePublishedRequest(owner, requestId);

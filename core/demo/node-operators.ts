@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { ownNodeCard } from '../services/company/node-folder.ts';
 import { nodeAddress } from '../sharing/nodes/card.ts';
-import { exitOf, ready, spawnCommand, stopService } from './service-processes.ts';
+import { describeExit, ready, spawnCommand, stopService } from './service-processes.ts';
 import type { StoryListener } from './story-parts.ts';
 
 const NODE_READY = /The node is running/g;
@@ -70,31 +70,31 @@ export class NodeOperators {
    * Proposes a change to the network with the command `args`. Each company in `approvers` then approves the change once.
    * Resolves when the change is complete.
    */
-  async change(proposer: string, words: readonly string[], approvers: readonly string[]): Promise<void> {
-    const { id, code } = proposalSchema.parse(await this.run(proposer, [...words, '--no-wait']));
+  async change(proposer: string, args: readonly string[], approvers: readonly string[]): Promise<void> {
+    const { id, code } = proposalSchema.parse(await this.run(proposer, [...args, '--no-wait']));
     const seen: string[] = [];
     for (const company of approvers) seen.push(approvalSchema.parse(await this.run(company, ['authorities', 'approve', id])).words);
     const isSameCode = seen.every((text) => text.includes(code));
     this.#listener.check(`${approvers.join(', ')} have each approved once, and saw the code ${code}`, isSameCode);
-    await this.awaitChange(proposer, words);
+    await this.awaitChange(proposer, args);
   }
 
   /** Runs a command with `--json`, and returns its parsed output. */
-  async run(company: string, words: readonly string[]): Promise<unknown> {
-    return JSON.parse(await this.#outputOf(company, words, ['--json']));
+  async run(company: string, args: readonly string[]): Promise<unknown> {
+    return JSON.parse(await this.#outputOf(company, args, ['--json']));
   }
 
   /** Runs a command, and shows its human-readable output. */
-  async show(company: string, words: readonly string[]): Promise<void> {
-    this.#print(await this.#outputOf(company, words, []));
+  async show(company: string, args: readonly string[]): Promise<void> {
+    this.#print(await this.#outputOf(company, args, []));
   }
 
   /**
    * Waits until a proposed change is complete, by running its command again.
    * The repeated command finds the existing proposal, and waits for it.
    */
-  protected async awaitChange(proposer: string, words: readonly string[]): Promise<void> {
-    await this.run(proposer, words);
+  protected async awaitChange(proposer: string, args: readonly string[]): Promise<void> {
+    await this.run(proposer, args);
   }
 
   /** The options that say where a new node listens. Port 0 is any free port. */
@@ -107,9 +107,9 @@ export class NodeOperators {
     return spawnCommand(args, passphrase);
   }
 
-  async #outputOf(company: string, words: readonly string[], more: readonly string[]): Promise<string> {
+  async #outputOf(company: string, args: readonly string[], extraArgs: readonly string[]): Promise<string> {
     this.commands++;
-    const child = this.#begin(company, words, more);
+    const child = this.#begin(company, args, extraArgs);
     let output = '';
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       output += text;
@@ -118,7 +118,7 @@ export class NodeOperators {
     const [code] = await once(child, 'close');
     if (code === 0) return output;
     throw new AppError('DEMO_CHECK_FAILED', {
-      what: `The command of ${company} failed (${exitOf(child)}): ${output.trim()}`,
+      what: `The command of ${company} failed (${describeExit(child)}): ${output.trim()}`,
       consequence: 'The demo was stopped here.',
       remedy: 'Fix that problem and try again.',
     });
@@ -132,11 +132,11 @@ export class NodeOperators {
     return text.replaceAll(resolve(this.#folder) + sep, '');
   }
 
-  #begin(company: string, words: readonly string[], more: readonly string[] = []): ChildProcess {
-    const homeOption = words[0] === 'member' ? '--network-home' : '--home';
-    const shown = this.#withoutFolder(words.join(' ')).replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
+  #begin(company: string, args: readonly string[], extraArgs: readonly string[] = []): ChildProcess {
+    const homeOption = args[0] === 'member' ? '--network-home' : '--home';
+    const shown = this.#withoutFolder(args.join(' ')).replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
     this.#listener.done(`$ vouchsafe ${shown} ${homeOption} ${company.toLowerCase()}`);
-    const child = this.spawn(company, [...words, homeOption, this.homeOf(company), ...more], this.#passphrase);
+    const child = this.spawn(company, [...args, homeOption, this.homeOf(company), ...extraArgs], this.#passphrase);
     this.#children.push(child);
     return child;
   }

@@ -11,8 +11,8 @@ import { askValidators } from '../adapters/chain/epoch-reader.ts';
 import { poll } from '../adapters/system/polling.ts';
 import type { Hex } from '../base/bytes.ts';
 import { majorityOf } from '../crypto/key-parts.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { createParticipant } from '../services/member/home/participant-home.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
+import { createMemberHome } from '../services/member/home/participant-home.ts';
 import { networkIn } from '../services/network/renewal.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { buyFirstHour, sellFeed, withPrograms } from './feed.ts';
@@ -39,10 +39,10 @@ export async function playNodes(story: NodeStory): Promise<void> {
   listener.check(`the founding took ${operators.commands} commands and one round of approval`, operators.commands <= FOUNDING_COMMANDS_MAX);
   await checkLayout(story, founders);
 
-  await withPrograms(story.lock, listener, async (running) => {
+  await withPrograms(story.lock, listener, async (startProgram) => {
     listener.stage(1, 'Two members join');
-    const owner = await running(await admit(story, founders, 'owner', entityRoles.owner));
-    const buyer = await running(await admit(story, founders, 'buyer', entityRoles.consumer));
+    const owner = await startProgram(await admit(story, founders, 'owner', entityRoles.owner));
+    const buyer = await startProgram(await admit(story, founders, 'buyer', entityRoles.consumer));
     const feed = await sellFeed(folder, owner, buyer, listener);
 
     listener.stage(7, 'A fifth company joins');
@@ -55,7 +55,7 @@ export async function playNodes(story: NodeStory): Promise<void> {
     await checkLayout(story, remainingCompanies);
 
     listener.stage(9, 'A new member buys an old period');
-    const newcomer = await running(await admit(story, remainingCompanies.toReversed(), 'newcomer', entityRoles.consumer));
+    const newcomer = await startProgram(await admit(story, remainingCompanies.toReversed(), 'newcomer', entityRoles.consumer));
     await buyFirstHour(folder, newcomer, feed, listener);
   });
 }
@@ -86,21 +86,21 @@ export async function checkLayout({ operators, listener }: NodeStory, companies:
  * Creates a member from the first company's network file.
  * Just enough companies for a majority, taken from the start of `companies`, approve the member and its starting coins.
  */
-export async function admit(story: NodeStory, companies: readonly string[], name: string, roles: number): Promise<Participant> {
+export async function admit(story: NodeStory, companies: readonly string[], name: string, roles: number): Promise<OpenHome> {
   const { folder, lock, operators, listener } = story;
   const networkFile = await readFile(join(operators.homeOf(companies[0] as string), 'network.json'), 'utf8');
-  const { participant } = await createParticipant({ home: join(folder, name), lock, networkFile });
+  const { openHome } = await createMemberHome({ home: join(folder, name), lock, networkFile });
   try {
-    const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles });
+    const { applicationId } = await openHome.membership.apply({ name, contact: `${name}@example.org`, roles });
     for (const company of companies.slice(0, majorityOf(companies.length)))
       await operators.run(company, ['member', 'approve', applicationId, '--coins', String(STARTING_COINS)]);
-    await participant.membership.enrol(1);
-    const { address } = participant.keysOf(0).account;
-    const wei = await poll(async () => (await participant.coins(address)) || undefined, { everyMs: 500, forMs: 5 * 60_000 });
+    await openHome.membership.enrol(1);
+    const { address } = openHome.keysOf(0).account;
+    const wei = await poll(async () => (await openHome.coins(address)) || undefined, { everyMs: 500, forMs: 5 * 60_000 });
     listener.check(`the ${name} is a member, and has ${STARTING_COINS} coins`, wei === STARTING_COINS * 10n ** 18n);
-    return participant;
+    return openHome;
   } catch (error) {
-    await participant.close();
+    await openHome.close();
     throw error;
   }
 }

@@ -9,7 +9,7 @@ import { poll } from '../adapters/system/polling.ts';
 
 export const HOUR_MS = 3_600_000;
 /** How often and how long the demos poll for a result. The limit is high, because a slow computer needs minutes for the proofs. */
-export const patience = { everyMs: 250, forMs: 20 * 60_000 };
+export const demoPolling = { everyMs: 250, forMs: 20 * 60_000 };
 
 /**
  * Sends readings in InfluxDB's line protocol, with times in milliseconds.
@@ -18,7 +18,7 @@ export const patience = { everyMs: 250, forMs: 20 * 60_000 };
 export async function writeLines(address: string, token: string, body: string): Promise<boolean> {
   const request = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
   const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined); // the source is starting
-  return (await poll(send, { ...patience, forMs: 60_000 }))?.status === 204;
+  return (await poll(send, { ...demoPolling, forMs: 60_000 }))?.status === 204;
 }
 
 /**

@@ -21,7 +21,7 @@ import { datasets } from '../services/member/data/datasets/datasets.ts';
 import { knownParts } from '../services/member/data/datasets/lineage.ts';
 import { makePart } from '../services/member/data/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../services/member/data/datasets/tables.ts';
-import type { Participant } from '../services/member/home/participant.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
 import { fetchPreview } from '../services/member/market/previews/previews.ts';
 import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { offeredData } from '../services/member/selling/offers/offered-data.ts';
@@ -30,7 +30,7 @@ import type { TradeOffer } from '../sharing/trade/market.ts';
 import { bindingClaimIn } from '../sharing/trade/preview-claim.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
 import type { Watch } from '../sharing/watch.ts';
-import { digestOf, inOrder, type StoryListener, type StoryPlan, short } from './story-parts.ts';
+import { abbreviateHex, digestOf, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 /** Thrown if the data does not meet the buyer's requirement. The demo then stops before anything is offered. */
@@ -57,24 +57,24 @@ export const DAY_SECONDS = 24 * 3600;
 const EXCLUSIVE_DAYS = 30;
 
 /** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
-export async function playSale(plan: StoryPlan, owner: Participant, buyer: Participant, listener: StoryListener): Promise<void> {
+export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<void> {
   listener.stage(3, 'Ask');
-  away(listener, 'everybody but the buyer');
+  showWhoMayBeOffline(listener, 'everybody but the buyer');
   const requirement = await requirementFor(plan);
-  const requestId = await published(buyer, requirement, 'exclusive', listener);
+  const requestId = await ensureRequestPublished(buyer, requirement, 'exclusive', listener);
   const request = await whenVisible(() => owner.trade.request(requestId));
   listener.check(
-    `the contract verified that some data can meet the request: R' = 1, h' = ${short(request?.requirementHash ?? 0n)}`,
+    `the contract verified that some data can meet the request: R' = 1, h' = ${abbreviateHex(request?.requirementHash ?? 0n)}`,
     request !== null,
   );
 
   listener.stage(4, 'Encrypt');
-  away(listener, 'the buyer, two proxies of four');
-  const { sourceId, datasetId, positions } = await cutOut(plan, owner, requestId, listener);
+  showWhoMayBeOffline(listener, 'the buyer, two proxies of four');
+  const { sourceId, datasetId, positions } = await importAndMakePart(plan, owner, requestId, listener);
   await recordPart(datasetId, owner, buyer, listener);
 
   listener.stage(7, 'Offer');
-  away(listener, 'the buyer, the PKG, one proxy of four');
+  showWhoMayBeOffline(listener, 'the buyer, the PKG, one proxy of four');
   const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId, undefined, {});
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check('dry run: every condition holds on the local data', true);
@@ -88,7 +88,7 @@ export async function playSale(plan: StoryPlan, owner: Participant, buyer: Parti
   );
 
   listener.stage(8, 'Buy and receive');
-  away(listener, 'the owner, two proxies of four');
+  showWhoMayBeOffline(listener, 'the owner, two proxies of four');
   await showPreview(buyer, offered, listener);
   const watch: Watch = { onState: (state) => listener.done(`the purchase is ${state}`) };
   const received = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }, watch);
@@ -96,12 +96,12 @@ export async function playSale(plan: StoryPlan, owner: Participant, buyer: Parti
   const copy = join(plan.folder, 'received.csv');
   await rm(copy, { force: true });
   await saveBought(buyer, offerId, copy);
-  const sent = await digestOf(await savedPart(plan, owner, datasetId));
+  const sent = await digestOf(await savePartAsCsv(plan, owner, datasetId));
   const arrived = await digestOf(copy);
   listener.check(`the received file equals the sent one: SHA-256 ${arrived}`, sent === arrived);
 
   listener.stage(9, 'Pay');
-  away(listener, 'the buyer, the PKG, the proxies');
+  showWhoMayBeOffline(listener, 'the buyer, the PKG, the proxies');
   const ended = await whenVisible(
     () => owner.trade.offer(BigInt(offerId)),
     ({ state }) => state === 'paid',
@@ -116,13 +116,13 @@ export async function playSale(plan: StoryPlan, owner: Participant, buyer: Parti
   listener.check('the offer ended as paid', ended?.state === 'paid');
   if (ended !== null) {
     const timeline = await owner.trade.timeline(ended);
-    listener.check(`${timeline.length} events of this trade are final on chain, in order`, inOrder(timeline));
+    listener.check(`${timeline.length} events of this trade are final on chain, in order`, isInBlockOrder(timeline));
   }
   await playSecondSale(requirement, datasetId, owner, buyer, listener);
 }
 
 /** Imports the file, and makes the part that holds only what the request asks for. */
-async function cutOut(plan: StoryPlan, owner: Participant, requestId: Hex, listener: StoryListener) {
+async function importAndMakePart(plan: StoryPlan, owner: OpenHome, requestId: Hex, listener: StoryListener) {
   const parts = await knownParts(owner);
   const known = (await datasets(owner)).find(({ datasetId }) => !parts.has(datasetId));
   const source = known ?? (await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() }));
@@ -136,15 +136,15 @@ async function cutOut(plan: StoryPlan, owner: Participant, requestId: Hex, liste
 }
 
 /** Writes the owner's part as CSV, and returns the file's path. */
-async function savedPart({ folder }: StoryPlan, owner: Participant, datasetId: Hex): Promise<string> {
+async function savePartAsCsv({ folder }: StoryPlan, owner: OpenHome, datasetId: Hex): Promise<string> {
   const path = join(folder, 'sent.csv');
   await withTable((await owner.tables).ownFiles(datasetId), (table) => writeFile(path, csvOf(table)));
   return path;
 }
 
-async function showPreview(buyer: Participant, offer: TradeOffer | null, listener: StoryListener): Promise<void> {
+async function showPreview(buyer: OpenHome, offer: TradeOffer | null, listener: StoryListener): Promise<void> {
   if (offer?.state !== 'open') return;
-  const claim = bindingClaimIn((await buyer.trade.offerWords(offer.offerId)).words);
+  const claim = bindingClaimIn((await buyer.trade.publishedOffer(offer.offerId)).words);
   // The offer has no preview. This can happen if the demo resumes in a folder where an earlier version made the offer.
   if (claim === null) return;
   const fetch = () => fetchPreview(buyer, offer, 0, claim);
@@ -157,7 +157,7 @@ async function showPreview(buyer: Participant, offer: TradeOffer | null, listene
 }
 
 /** Stages 4 to 6: encrypts the dataset, records it on the chain and proves every reading. */
-async function recordPart(datasetId: Hex, owner: Participant, buyer: Participant, listener: StoryListener): Promise<void> {
+async function recordPart(datasetId: Hex, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<void> {
   const work = await advanceTable(owner, datasetId, {
     onState: (state) => {
       listener.done(`the dataset is ${state}`);
@@ -173,7 +173,7 @@ async function recordPart(datasetId: Hex, owner: Participant, buyer: Participant
       record.ciphertextHash === work.ciphertextHash,
   );
   listener.stage(6, 'Prove every reading, once for all buyers');
-  away(listener, 'the buyer, the PKG, the proxies');
+  showWhoMayBeOffline(listener, 'the buyer, the PKG, the proxies');
   await proveReadings(owner, datasetId, { onProgress: ({ done, total }) => total > 0 && listener.progress(`proof ${done} of ${total}`) });
 }
 
@@ -181,12 +181,12 @@ async function recordPart(datasetId: Hex, owner: Participant, buyer: Participant
 async function playSecondSale(
   requirement: Requirement,
   datasetId: Hex,
-  owner: Participant,
-  buyer: Participant,
+  owner: OpenHome,
+  buyer: OpenHome,
   listener: StoryListener,
 ): Promise<void> {
   listener.stage(10, 'Sell it again');
-  const requestId = await published(buyer, requirement, 'open to all', listener);
+  const requestId = await ensureRequestPublished(buyer, requirement, 'open to all', listener);
   await whenVisible(() => owner.trade.request(requestId));
   // `draftSale` checks exclusivity only for a new draft.
   // So skip the check below if an earlier run of the demo has already drafted the second offer.
@@ -210,15 +210,15 @@ export function codeOf(work: Promise<unknown>): Promise<ErrorCode | 'none'> {
   );
 }
 
-function away(listener: StoryListener, who: string): void {
+function showWhoMayBeOffline(listener: StoryListener, who: string): void {
   listener.done(`may be offline: ${who}`);
 }
 
 /**
  * Publishes a request of the given `kind` and returns its id. If an earlier run of the demo created such a request, reuses that request.
  */
-async function published(
-  buyer: Participant,
+async function ensureRequestPublished(
+  buyer: OpenHome,
   requirement: Requirement,
   kind: 'exclusive' | 'open to all',
   listener: StoryListener,

@@ -4,7 +4,7 @@ import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';
 
 /** Describes how a child process ended: with an exit code or by a signal. */
-export function exitOf({ exitCode, signalCode }: ChildProcess): string {
+export function describeExit({ exitCode, signalCode }: ChildProcess): string {
   return signalCode === null ? `exit code ${exitCode}` : `signal ${signalCode}`;
 }
 
@@ -48,23 +48,23 @@ export function ready(child: ChildProcess, kind: string, times = 1, line = /^rea
     const failed = () =>
       reject(
         new AppError('SERVICE_NOT_STARTED', {
-          what: `The ${kind} did not start (${exitOf(child)}): ${text.trim().slice(-600)}`,
+          what: `The ${kind} did not start (${describeExit(child)}): ${text.trim().slice(-600)}`,
           consequence: 'The demo was not started.',
           remedy: 'Fix that problem and try again.',
         }),
       );
-    const hear = (chunk: Buffer) => {
+    const onOutput = (chunk: Buffer) => {
       // Keep a running count. `text` holds only the latest output, so earlier "ready:" lines may be missing from it.
       readyLines += count(text + chunk.toString()) - count(text);
       text = (text + chunk.toString()).slice(-4096);
       if (readyLines < times) return;
       child.off('exit', failed);
-      child.stdout?.off('data', hear).resume();
-      child.stderr?.off('data', hear).resume();
+      child.stdout?.off('data', onOutput).resume();
+      child.stderr?.off('data', onOutput).resume();
       resolve();
     };
-    child.stdout?.on('data', hear);
-    child.stderr?.on('data', hear);
+    child.stdout?.on('data', onOutput);
+    child.stderr?.on('data', onOutput);
     child.once('exit', failed);
   });
 }

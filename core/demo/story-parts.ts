@@ -49,10 +49,10 @@ export async function digestOf(path: string): Promise<string> {
     .digest('hex');
 }
 
-export function inOrder(timeline: readonly { readonly blockNumber: number }[]): boolean {
+export function isInBlockOrder(timeline: readonly { readonly blockNumber: number }[]): boolean {
   return timeline.every((entry, index) => index === 0 || entry.blockNumber >= (timeline[index - 1]?.blockNumber ?? 0));
 }
 
-export function short(value: bigint): string {
+export function abbreviateHex(value: bigint): string {
   return `0x${value.toString(16).slice(0, 12)}...`;
 }

@@ -8,8 +8,8 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HomeStore } from '../adapters/home/home-store.ts';
 import { isAppError } from '../base/app-error.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../services/member/home/participant-home.ts';
+import type { OpenHome } from '../services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome } from '../services/member/home/participant-home.ts';
 import { asOperator } from '../services/operator/as-operator.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { playSale } from './sale.ts';
@@ -20,16 +20,16 @@ const ETHER = 10n ** 18n;
 /** The starting balance of the owner and of the buyer, in wei. */
 const FUNDS = 20n * ETHER;
 
-type Place = Pick<StoryPlan, 'folder' | 'lock'>;
+type DemoFolder = Pick<StoryPlan, 'folder' | 'lock'>;
 
 /** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */
 export async function playStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
   listener.stage(1, 'Join the network');
   const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Consumer' };
-  const owner = await person(plan, 'owner', names.owner, entityRoles.owner, listener);
-  let consumer: Participant | undefined;
+  const owner = await setUpMember(plan, 'owner', names.owner, entityRoles.owner, listener);
+  let consumer: OpenHome | undefined;
   try {
-    consumer = await person(plan, 'consumer', names.consumer, entityRoles.consumer, listener);
+    consumer = await setUpMember(plan, 'consumer', names.consumer, entityRoles.consumer, listener);
     await playTrade(plan, owner, consumer, listener);
   } finally {
     await consumer?.close();
@@ -37,7 +37,7 @@ export async function playStory(plan: StoryPlan, listener: StoryListener): Promi
   }
 }
 
-async function playTrade(plan: StoryPlan, owner: Participant, consumer: Participant, listener: StoryListener): Promise<void> {
+async function playTrade(plan: StoryPlan, owner: OpenHome, consumer: OpenHome, listener: StoryListener): Promise<void> {
   listener.stage(2, 'Initialize');
   const { parametersHash } = owner.network.pkg;
   await owner.checkNetwork();
@@ -51,40 +51,46 @@ async function playTrade(plan: StoryPlan, owner: Participant, consumer: Particip
 }
 
 /** Opens or creates a person's home, then completes any missing steps: application, approval, funding, enrolment. */
-export async function person(plan: Place, folder: string, name: string, roles: number, listener: StoryListener): Promise<Participant> {
+export async function setUpMember(
+  plan: DemoFolder,
+  folder: string,
+  name: string,
+  roles: number,
+  listener: StoryListener,
+): Promise<OpenHome> {
   const home = join(plan.folder, folder);
   const networkHome = join(plan.folder, 'network');
-  const participant = await joined(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
+  const openHome = await openOrCreateHome(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
   try {
-    const { address } = participant.keysOf(0).account;
+    const { address } = openHome.keysOf(0).account;
     // Fund the account first, because enrolment costs coins on a chain with fees.
-    if ((await participant.coins(address)) < FUNDS / 4n) {
+    if ((await openHome.coins(address)) < FUNDS / 4n) {
       await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
     }
-    if (participant.pseudonyms.length === 0) {
-      const { applicationId, state } = await participant.membership.apply({ name, contact: `${folder}@example.org`, roles });
+    if (openHome.pseudonyms.length === 0) {
+      const { applicationId, state } = await openHome.membership.apply({ name, contact: `${folder}@example.org`, roles });
       if (state === 'pending') {
         await asOperator({ networkHome, lock: plan.lock }, async (operator) => {
           await operator.decide(applicationId, 'approve', '');
         });
       }
-      await participant.membership.enrol(1);
+      await openHome.membership.enrol(1);
     }
-    const entity = await whenVisible(() => participant.chain.entity(address));
+    const entity = await whenVisible(() => openHome.chain.entity(address));
     // The message below omits the real name, because only the key service (PKG) may know which person is behind a pseudonym.
     listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
-    return participant;
+    return openHome;
   } catch (error) {
-    await participant.close();
+    await openHome.close();
     throw error;
   }
 }
 
-async function joined(home: string, plan: Place, networkFile: string): Promise<Participant> {
+async function openOrCreateHome(home: string, plan: DemoFolder, networkFile: string): Promise<OpenHome> {
   const { lock } = plan;
   if (await HomeStore.exists(home)) {
     try {
-      return await openParticipant({ home, lock });
+      return await unlockMemberHome({ home, lock });
     } catch (error) {
       // `HOME_NOT_A_PARTICIPANT` means that an earlier run was interrupted while it joined the network.
       // The home then contains nothing of value, so delete it.
@@ -92,5 +98,5 @@ async function joined(home: string, plan: Place, networkFile: string): Promise<P
       await rm(home, { recursive: true });
     }
   }
-  return (await createParticipant({ home, lock, networkFile })).participant;
+  return (await createMemberHome({ home, lock, networkFile })).openHome;
 }

@@ -157,7 +157,7 @@ export class ChainVerifier {
   advance(anchor: Anchor, certified: CertifiedBytes): Anchor {
     const given = this.block(certified.block);
     const { header } = given.block;
-    if (header.height <= anchor.height + 1) requirePlace(header, anchor.height + 1, anchor.hash);
+    if (header.height <= anchor.height + 1) requireChainPosition(header, anchor.height + 1, anchor.hash);
     this.certify(anchor.epoch, header, certified.certificate);
     return anchorAfter(anchor.epoch, given);
   }
@@ -170,7 +170,7 @@ export class ChainVerifier {
     const linked: LinkedBlock[] = [];
     for (const stored of blocks) {
       const { hash, block } = this.block(stored.block);
-      requirePlace(block.header, from + linked.length, linked.at(-1)?.hash);
+      requireChainPosition(block.header, from + linked.length, linked.at(-1)?.hash);
       linked.push({ hash, block, receipts: this.#receiptsOf(block.header, stored.receipts, block.transactions) });
     }
     return linked;
@@ -184,7 +184,7 @@ export class ChainVerifier {
     const linked: HashedHeader[] = [];
     for (const bytes of headers) {
       const header = decoded(() => decodeHeader(bytes));
-      requirePlace(header, from + linked.length, linked.at(-1)?.hash);
+      requireChainPosition(header, from + linked.length, linked.at(-1)?.hash);
       linked.push({ hash: toHex(this.keccak256(bytes)), header });
     }
     return linked;
@@ -193,8 +193,8 @@ export class ChainVerifier {
   /** Like {@link linkedHeaders}, but also checks each block's receipts against its header. */
   linkedReceipts(from: number, blocks: readonly StoredReceipts[]): LinkedReceipts[] {
     const headers = blocks.map(({ header }) => header);
-    return this.linkedHeaders(from, headers).map(({ hash, header }, place) => {
-      return { hash, header, receipts: this.#receiptsOf(header, (blocks[place] as StoredReceipts).receipts) };
+    return this.linkedHeaders(from, headers).map(({ hash, header }, index) => {
+      return { hash, header, receipts: this.#receiptsOf(header, (blocks[index] as StoredReceipts).receipts) };
     });
   }
 
@@ -253,7 +253,7 @@ export function transactionTypeOf(raw: Uint8Array): Receipt['type'] {
 }
 
 /** Checks a block's height, and its parent if that is known. @throws VerificationError */
-export function requirePlace(header: BlockHeader, height: number, parentHash?: Hex): void {
+export function requireChainPosition(header: BlockHeader, height: number, parentHash?: Hex): void {
   if (header.height !== height) throw new VerificationError(say`block ${header.height} was sent instead of block ${height}`);
   if (parentHash !== undefined && header.parentHash !== parentHash)
     throw new VerificationError(say`block ${height} does not follow the block before it`);

@@ -1,7 +1,7 @@
 /** Formats blocks, transactions, receipts and logs for the Ethereum JSON-RPC (execution-apis schema). */
 import { toHex } from '../base/bytes.ts';
 import { encodeBlock } from './block.ts';
-import type { FinalBlock, PlacedLog } from './final-blocks.ts';
+import type { FinalBlock, PositionedLog } from './final-blocks.ts';
 import { blockGasMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { logsBloom } from './receipt.ts';
@@ -43,7 +43,7 @@ export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' 
 }
 
 /** Formats a block. Includes full transactions if `whole` is true, and only their hashes otherwise. */
-export function blockJson(final: FinalBlock, whole: boolean): Record<string, unknown> {
+export function blockJson(final: FinalBlock, withFullTransactions: boolean): Record<string, unknown> {
   return {
     ...headerJson(final),
     totalDifficulty: '0x0',
@@ -51,7 +51,7 @@ export function blockJson(final: FinalBlock, whole: boolean): Record<string, unk
     uncles: [],
     withdrawals: [],
     transactions: final.transactions.map((transaction, index) =>
-      whole ? transactionJson(transaction, { final, index }) : transaction.hash,
+      withFullTransactions ? transactionJson(transaction, { final, index }) : transaction.hash,
     ),
   };
 }
@@ -86,7 +86,12 @@ export function transactionJson(
 }
 
 /** Formats the receipt of transaction `index`. `logs` must hold all logs of the block. */
-export function receiptJson(final: FinalBlock, index: number, logs: readonly PlacedLog[], keccak256: Keccak256): Record<string, unknown> {
+export function receiptJson(
+  final: FinalBlock,
+  index: number,
+  logs: readonly PositionedLog[],
+  keccak256: Keccak256,
+): Record<string, unknown> {
   const transaction = final.transactions[index] as SignedTransaction;
   const receipt = final.receipts[index] as FinalBlock['receipts'][number];
   return {
@@ -107,17 +112,17 @@ export function receiptJson(final: FinalBlock, index: number, logs: readonly Pla
   };
 }
 
-export function logJson(placed: PlacedLog): Record<string, unknown> {
+export function logJson(positioned: PositionedLog): Record<string, unknown> {
   return {
-    address: placed.log.address,
-    topics: placed.log.topics,
-    data: toHex(placed.log.data),
-    blockHash: placed.blockHash,
-    blockNumber: quantity(placed.height),
-    blockTimestamp: quantity(placed.timestampSeconds),
-    transactionHash: placed.transactionHash,
-    transactionIndex: quantity(placed.transactionIndex),
-    logIndex: quantity(placed.logIndex),
+    address: positioned.log.address,
+    topics: positioned.log.topics,
+    data: toHex(positioned.log.data),
+    blockHash: positioned.blockHash,
+    blockNumber: quantity(positioned.height),
+    blockTimestamp: quantity(positioned.timestampSeconds),
+    transactionHash: positioned.transactionHash,
+    transactionIndex: quantity(positioned.transactionIndex),
+    logIndex: quantity(positioned.logIndex),
     removed: false,
   };
 }

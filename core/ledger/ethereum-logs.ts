@@ -6,7 +6,7 @@ import { toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { headerJson, logJson, quantity } from './ethereum-json.ts';
 import { type BlockTag, invalidParams, type LogQuery } from './ethereum-params.ts';
-import { type FinalBlock, placedLogs } from './final-blocks.ts';
+import { type FinalBlock, positionedLogs } from './final-blocks.ts';
 import { type RpcClient, RpcError, type RpcSession, rpcErrorCodes } from './json-rpc.ts';
 import type { Ledger } from './ledger.ts';
 import { filterIdleMsMax, filtersMax, subscriptionsMax } from './limits.ts';
@@ -80,8 +80,8 @@ export class LogQueries {
 
   subscribe(kind: 'newHeads' | 'logs', query: LogQuery, session: RpcSession | null): string {
     if (session === null) throw new RpcError(rpcErrorCodes.method, 'eth_subscribe needs a WebSocket connection');
-    const own = this.#subscriptions.get(session) ?? this.#openSession(session);
-    if (own.size >= subscriptionsMax)
+    const subscriptions = this.#subscriptions.get(session) ?? this.#openSession(session);
+    if (subscriptions.size >= subscriptionsMax)
       throw new RpcError(rpcErrorCodes.limit, `more than ${subscriptionsMax} subscriptions on one connection`);
     const id = this.#newId();
     const notify = (result: unknown): void =>
@@ -89,26 +89,26 @@ export class LogQueries {
     const filter = filterOf(query);
     const onBlock = (final: FinalBlock): void => {
       if (kind === 'newHeads') notify(headerJson(final));
-      else for (const placed of placedLogs(final)) if (matchesLog(filter, placed.log)) notify(logJson(placed));
+      else for (const positioned of positionedLogs(final)) if (matchesLog(filter, positioned.log)) notify(logJson(positioned));
     };
-    own.set(id, this.#ledger.onBlock(onBlock));
+    subscriptions.set(id, this.#ledger.onBlock(onBlock));
     return id;
   }
 
   unsubscribe(id: string, session: RpcSession | null): boolean {
-    const own = session === null ? undefined : this.#subscriptions.get(session);
-    own?.get(id)?.();
-    return own?.delete(id) ?? false;
+    const subscriptions = session === null ? undefined : this.#subscriptions.get(session);
+    subscriptions?.get(id)?.();
+    return subscriptions?.delete(id) ?? false;
   }
 
   #openSession(session: RpcSession): Map<string, () => void> {
-    const own = new Map<string, () => void>();
-    this.#subscriptions.set(session, own);
+    const subscriptions = new Map<string, () => void>();
+    this.#subscriptions.set(session, subscriptions);
     session.onClose(() => {
-      for (const stop of own.values()) stop();
-      own.clear();
+      for (const stop of subscriptions.values()) stop();
+      subscriptions.clear();
     });
-    return own;
+    return subscriptions;
   }
 
   async #between(query: LogQuery, from: number, to: number, { guest }: RpcClient): Promise<unknown[]> {

@@ -10,8 +10,20 @@ import type { Clock, Random } from '../base/ports.ts';
 import { callContract, estimateGas, proveCall } from './ethereum-calls.ts';
 import { blockJson, quantity, receiptJson, transactionJson } from './ethereum-json.ts';
 import { heightOfTag, LogQueries } from './ethereum-logs.ts';
-import { address, amount, type BlockTag, blockTag, bytes, call, hash, logQuery, method, methodOf, slot } from './ethereum-params.ts';
-import { type FinalBlock, placedLogs } from './final-blocks.ts';
+import {
+  address,
+  amount,
+  type BlockTag,
+  blockTag,
+  bytes,
+  call,
+  hash,
+  logQuery,
+  method,
+  methodWithClient,
+  slot,
+} from './ethereum-params.ts';
+import { type FinalBlock, positionedLogs } from './final-blocks.ts';
 import { RpcError, type RpcMethod, rpcErrorCodes } from './json-rpc.ts';
 import type { Ledger } from './ledger.ts';
 import { feeHistoryBlocksMax } from './limits.ts';
@@ -79,15 +91,15 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
     const final = blockAt(position?.height);
     return position === undefined || final === undefined ? null : { final, index: position.index };
   };
-  const receiptAt = (final: FinalBlock, index: number): unknown => receiptJson(final, index, placedLogs(final), keccak256);
+  const receiptAt = (final: FinalBlock, index: number): unknown => receiptJson(final, index, positionedLogs(final), keccak256);
   return {
-    eth_getBlockByNumber: method([blockTag, z.boolean().default(false)], (tag, whole) => {
+    eth_getBlockByNumber: method([blockTag, z.boolean().default(false)], (tag, withFullTransactions) => {
       const final = blockAt(heightOfTag(ledger, tag));
-      return final === undefined ? null : blockJson(final, whole);
+      return final === undefined ? null : blockJson(final, withFullTransactions);
     }),
-    eth_getBlockByHash: method([hash, z.boolean().default(false)], (blockHash, whole) => {
+    eth_getBlockByHash: method([hash, z.boolean().default(false)], (blockHash, withFullTransactions) => {
       const final = blockAt(ledger.blocks.heightOf(blockHash));
-      return final === undefined ? null : blockJson(final, whole);
+      return final === undefined ? null : blockJson(final, withFullTransactions);
     }),
     eth_getBlockReceipts: method([blockTag], (tag) => {
       const final = blockAt(heightOfTag(ledger, tag));
@@ -138,15 +150,15 @@ function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
       requireLatest(tag);
       return toHex(ledger.storage(of, key));
     }),
-    eth_call: methodOf([call, blockTag.default('latest')], async (client, fields, tag) => {
+    eth_call: methodWithClient([call, blockTag.default('latest')], async (client, fields, tag) => {
       requireLatest(tag);
       return toHex(await callContract(ledger, fields, client));
     }),
-    eth_estimateGas: methodOf([call, blockTag.default('latest')], async (client, fields, tag) => {
+    eth_estimateGas: methodWithClient([call, blockTag.default('latest')], async (client, fields, tag) => {
       requireLatest(tag);
       return quantity(await estimateGas(ledger, fields, client));
     }),
-    vouchsafe_provenCall: methodOf([call.nullable(), provedAccounts, unixSeconds], (client, fields, accounts, seconds) =>
+    vouchsafe_provenCall: methodWithClient([call.nullable(), provedAccounts, unixSeconds], (client, fields, accounts, seconds) =>
       proveCall(ledger, { fields, accounts, seconds }, client),
     ),
   };
@@ -154,15 +166,15 @@ function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
 
 function logMethods(logs: LogQueries): Record<string, RpcMethod> {
   return {
-    eth_getLogs: methodOf([logQuery], (client, query) => logs.all(query, client)),
-    eth_newFilter: methodOf([logQuery], (client, query) => logs.addFilter(query, client)),
-    eth_newBlockFilter: methodOf([], (client) => logs.addFilter(null, client)),
-    eth_getFilterChanges: methodOf([z.string().max(66)], (client, id) => logs.filterChanges(id, client)),
-    eth_getFilterLogs: methodOf([z.string().max(66)], (client, id) => logs.filterLogs(id, client)),
+    eth_getLogs: methodWithClient([logQuery], (client, query) => logs.all(query, client)),
+    eth_newFilter: methodWithClient([logQuery], (client, query) => logs.addFilter(query, client)),
+    eth_newBlockFilter: methodWithClient([], (client) => logs.addFilter(null, client)),
+    eth_getFilterChanges: methodWithClient([z.string().max(66)], (client, id) => logs.filterChanges(id, client)),
+    eth_getFilterLogs: methodWithClient([z.string().max(66)], (client, id) => logs.filterLogs(id, client)),
     eth_uninstallFilter: method([z.string().max(66)], (id) => logs.removeFilter(id)),
-    eth_subscribe: methodOf([z.enum(['newHeads', 'logs']), logQuery.default({})], ({ session }, kind, query) =>
+    eth_subscribe: methodWithClient([z.enum(['newHeads', 'logs']), logQuery.default({})], ({ session }, kind, query) =>
       logs.subscribe(kind, query, session),
     ),
-    eth_unsubscribe: methodOf([z.string().max(66)], ({ session }, id) => logs.unsubscribe(id, session)),
+    eth_unsubscribe: methodWithClient([z.string().max(66)], ({ session }, id) => logs.unsubscribe(id, session)),
   };
 }

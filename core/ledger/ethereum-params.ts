@@ -50,18 +50,18 @@ type Parsed<Items extends Schemas> = { [Index in keyof Items]: z.output<Items[In
 
 /** Defines a JSON-RPC method that validates each positional parameter with its schema before it calls `implementation`. */
 export function method<const Items extends Schemas>(schemas: Items, implementation: (...params: Parsed<Items>) => unknown): RpcMethod {
-  return (params) => implementation(...parsed(schemas, params));
+  return (params) => implementation(...parseParams(schemas, params));
 }
 
 /** Defines a method whose handler receives the calling client as well as the parameters. */
-export function methodOf<const Items extends Schemas>(
+export function methodWithClient<const Items extends Schemas>(
   schemas: Items,
   implementation: (client: RpcClient, ...params: Parsed<Items>) => unknown,
 ): RpcMethod {
-  return (params, client) => implementation(client, ...parsed(schemas, params));
+  return (params, client) => implementation(client, ...parseParams(schemas, params));
 }
 
-function parsed<const Items extends Schemas>(schemas: Items, params: readonly unknown[]): Parsed<Items> {
+function parseParams<const Items extends Schemas>(schemas: Items, params: readonly unknown[]): Parsed<Items> {
   if (params.length > schemas.length) throw invalidParams(`at most ${schemas.length} parameters`);
   return schemas.map((schema, index) => {
     const result = schema.safeParse(params[index]);

@@ -25,7 +25,7 @@ export interface FinalBlock {
 }
 
 /** A log with its position in the chain. */
-export interface PlacedLog {
+export interface PositionedLog {
   readonly log: Log;
   readonly blockHash: Hex;
   readonly height: number;
@@ -37,7 +37,7 @@ export interface PlacedLog {
 }
 
 /** The matching logs, or the reason why the query is too large. */
-type LogsVerdict = { readonly ok: true; readonly logs: readonly PlacedLog[] } | { readonly ok: false; readonly reason: string };
+type LogsVerdict = { readonly ok: true; readonly logs: readonly PositionedLog[] } | { readonly ok: false; readonly reason: string };
 
 interface FinalBlocksOptions {
   readonly store: StoreView;
@@ -132,12 +132,12 @@ export class FinalBlocks {
   async logs(filter: LogFilter, fromHeight: number, toHeight: number): Promise<LogsVerdict> {
     const heights = await candidateHeights(this.#options.store, filter, fromHeight, toHeight);
     if (heights === null) return { ok: false, reason: `query covers more than ${logQueryBlocksMax} blocks: narrow the block range` };
-    const logs: PlacedLog[] = [];
+    const logs: PositionedLog[] = [];
     let dataBytes = 0;
     for (const height of heights) {
-      for (const placed of this.#logsAt(height, filter)) {
-        logs.push(placed);
-        dataBytes += placed.log.data.length;
+      for (const positioned of this.#logsAt(height, filter)) {
+        logs.push(positioned);
+        dataBytes += positioned.log.data.length;
       }
       if (logs.length > logResultsMax || dataBytes > logResultBytesMax)
         return {
@@ -149,7 +149,7 @@ export class FinalBlocks {
   }
 
   /** Returns a block's matching logs. It does not decode the transactions, because recovering their senders is slow. */
-  #logsAt(height: number, filter: LogFilter): PlacedLog[] {
+  #logsAt(height: number, filter: LogFilter): PositionedLog[] {
     const { store, keccak256 } = this.#options;
     const receiptBytes = finalEntry(store, receiptsKey, height);
     if (receiptBytes === undefined) return [];
@@ -178,7 +178,7 @@ export class FinalBlocks {
 }
 
 /** Returns all logs of a block with their positions. */
-export function placedLogs({ hash, block, transactions, receipts }: FinalBlock): PlacedLog[] {
+export function positionedLogs({ hash, block, transactions, receipts }: FinalBlock): PositionedLog[] {
   return numberedLogs(receipts).map((numbered) => ({
     ...numbered,
     blockHash: hash,
@@ -188,7 +188,7 @@ export function placedLogs({ hash, block, transactions, receipts }: FinalBlock):
   }));
 }
 
-export function numberedLogs(receipts: readonly Receipt[]): Pick<PlacedLog, 'log' | 'transactionIndex' | 'logIndex'>[] {
+export function numberedLogs(receipts: readonly Receipt[]): Pick<PositionedLog, 'log' | 'transactionIndex' | 'logIndex'>[] {
   let logIndex = 0;
   return receipts.flatMap(({ logs }, transactionIndex) => logs.map((log) => ({ log, transactionIndex, logIndex: logIndex++ })));
 }

@@ -80,8 +80,8 @@ export async function handleRpc(handler: RpcHandler, text: string, client: RpcCl
   } catch {
     return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.parse, 'request is not JSON')));
   }
-  const room: Room = { length: responseLengthMax };
-  if (!Array.isArray(body)) return handleOne(handler, body, client, room);
+  const budget: ResponseBudget = { length: responseLengthMax };
+  if (!Array.isArray(body)) return handleOne(handler, body, client, budget);
   if (body.length === 0) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'batch is empty')));
   if (body.length > batchCallsMax)
     return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.limit, `batch has more than ${batchCallsMax} calls`)));
@@ -90,7 +90,7 @@ export async function handleRpc(handler: RpcHandler, text: string, client: RpcCl
   for (let start = 0; start < body.length; start += atOnce) {
     if (start > 0) await handler.pause();
     const calls = body.slice(start, start + atOnce);
-    for (const response of await Promise.all(calls.map((call) => handleOne(handler, call, client, room))))
+    for (const response of await Promise.all(calls.map((call) => handleOne(handler, call, client, budget))))
       if (response !== null) responses.push(response);
   }
   return responses.length === 0 ? null : `[${responses.join()}]`;
@@ -106,25 +106,25 @@ export function refuseRpc(code: number, message: string): string {
 }
 
 /** The remaining size limit of a response, in characters. All calls of a batch share this limit. */
-interface Room {
+interface ResponseBudget {
   length: number;
 }
 
 /** Returns the response to one call. A result that would exceed the size limit is replaced by an error. */
-async function handleOne(handler: RpcHandler, body: unknown, client: RpcClient, room: Room): Promise<string | null> {
+async function handleOne(handler: RpcHandler, body: unknown, client: RpcClient, budget: ResponseBudget): Promise<string | null> {
   const request = requestSchema.safeParse(body);
   if (!request.success) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'not a JSON-RPC request')));
   const { id, method, params } = request.data;
   let response: string;
   try {
-    if (room.length <= 0) throw tooLong();
+    if (budget.length <= 0) throw tooLong();
     const implementation = handler.methods.get(method);
     if (implementation === undefined) throw new RpcError(rpcErrorCodes.method, `method ${method} is not available`);
     const result = await workFor(client, () => implementation(params ?? [], client));
     const encode = () => JSON.stringify({ jsonrpc: '2.0', id: id ?? null, result });
     response = client.guest === null ? encode() : client.guest.finish(encode);
-    room.length -= response.length;
-    if (room.length < 0) throw tooLong();
+    budget.length -= response.length;
+    if (budget.length < 0) throw tooLong();
   } catch (error) {
     if (!(error instanceof RpcError)) handler.onFailure(method, error);
     response = JSON.stringify(

@@ -22,7 +22,7 @@ import { headKey } from './ledger-store.ts';
 import { blockBytesMax, blockGasMax, blockHashesMax, blockTransactionsMax, callsWaitingMax, proposalMsMax } from './limits.ts';
 import { completeTopics } from './log-index.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
-import type { BlockVerdict, ExecutedBlock, OrderedLedger, Ordering, ProposalPlace, SubmitListener, SubmitVerdict } from './ordering.ts';
+import type { BlockVerdict, ExecutedBlock, OrderedLedger, Ordering, ProposalSlot, SubmitListener, SubmitVerdict } from './ordering.ts';
 import { collectProof, type StateProof } from './state-proof.ts';
 import { endsEpoch, epochAfter, type LedgerEpoch } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
@@ -153,11 +153,11 @@ export class Ledger implements OrderedLedger {
     for (const { raw } of this.#waiting.executable({ skipped: new Set(), gasUsed: new Map() })) yield raw;
   }
 
-  propose(place: ProposalPlace): Promise<ExecutedBlock> {
+  propose(slot: ProposalSlot): Promise<ExecutedBlock> {
     return this.#work.block(async () => {
       const builder = this.#build(this.#nextContext());
       await this.#fill(builder);
-      return builder.finish(place.view);
+      return builder.finish(slot.view);
     });
   }
 
@@ -287,8 +287,8 @@ export class Ledger implements OrderedLedger {
   }
 
   /** Runs a call on the committed state, with the height and timestamp that the next block would have. */
-  call(request: CallRequest, onTook: (ms: number) => void = () => undefined): Promise<CallOutcome> {
-    return this.#queueCall(() => this.#evm.call(request, this.#nextContext()), onTook);
+  call(request: CallRequest, onElapsed: (ms: number) => void = () => undefined): Promise<CallOutcome> {
+    return this.#queueCall(() => this.#evm.call(request, this.#nextContext()), onElapsed);
   }
 
   /**
@@ -297,7 +297,7 @@ export class Ledger implements OrderedLedger {
    */
   prove(
     { request, accounts, seconds }: { request: CallRequest | null; accounts: readonly Hex[]; seconds: number },
-    onTook: (ms: number) => void,
+    onElapsed: (ms: number) => void,
   ): Promise<StateProof | CallFailure> {
     return this.#queueCall<StateProof | CallFailure>(async () => {
       const proof = await collectProof(this.#options, this.#head.header, async (state) => {
@@ -305,16 +305,16 @@ export class Ledger implements OrderedLedger {
         if (request !== null) await this.#evm.call(request, state.contextAt(seconds), state);
       });
       return proof ?? { kind: 'failed', reason: 'the proof is too large: ask for less at a time' };
-    }, onTook);
+    }, onElapsed);
   }
 
-  async #queueCall<Outcome>(work: () => Promise<Outcome>, onTook: (ms: number) => void): Promise<Outcome | CallFailure> {
+  async #queueCall<Outcome>(work: () => Promise<Outcome>, onElapsed: (ms: number) => void): Promise<Outcome | CallFailure> {
     if (this.#work.waitingCalls >= callsWaitingMax)
       return { kind: 'failed', reason: 'this node has too many queued calls: try again later' };
     return this.#work.call(async () => {
       const begunMs = this.#options.clock.nowMs();
       const outcome = await work();
-      onTook(this.#options.clock.nowMs() - begunMs);
+      onElapsed(this.#options.clock.nowMs() - begunMs);
       return outcome;
     });
   }

@@ -7,7 +7,7 @@ import { concatBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/by
 import { say } from '../base/sentence.ts';
 import type { StorableBlock } from './block-writes.ts';
 import { type LinkedBlock, transactionTypeOf, VerificationError } from './chain-verifier.ts';
-import { type FinalBlock, numberedLogs, type PlacedLog } from './final-blocks.ts';
+import { type FinalBlock, numberedLogs, type PositionedLog } from './final-blocks.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import type { Log } from './receipt.ts';
 import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
@@ -24,7 +24,7 @@ export function transactionHashOf(raw: Uint8Array, keccak256: Keccak256, fields?
 }
 
 /** Returns the wanted logs of a block with their positions. */
-export function logsOf({ hash, block, receipts }: LinkedBlock, keccak256: Keccak256, isWanted = (_log: Log) => true): PlacedLog[] {
+export function logsOf({ hash, block, receipts }: LinkedBlock, keccak256: Keccak256, isWanted = (_log: Log) => true): PositionedLog[] {
   const { height, timestampSeconds } = block.header;
   const hashes: Hex[] = [];
   return numberedLogs(receipts)

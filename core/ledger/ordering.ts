@@ -40,7 +40,7 @@ export type SubmitVerdict =
 export type SubmitListener = (raw: Uint8Array, via?: Ordering) => void;
 
 /** The view in which a block is proposed. The ledger supplies the height and the epoch. */
-export interface ProposalPlace {
+export interface ProposalSlot {
   readonly view: number;
 }
 
@@ -63,7 +63,7 @@ export interface OrderedLedger {
   /** Calls `listener` once for each final block, whichever validator has committed it. */
   onBlock(listener: () => void): () => void;
   /** Builds and executes the next block from the mempool. The block may be empty. */
-  propose(place: ProposalPlace): Promise<ExecutedBlock>;
+  propose(slot: ProposalSlot): Promise<ExecutedBlock>;
   /**
    * Executes a proposed block on top of the head, and compares the resulting roots with the block's header.
    * `checkClock` refuses a block whose timestamp is too far from the clock. Turn it off if the block is proposed again or is already final.

@@ -9,7 +9,7 @@ import type { FinalBlock } from './final-blocks.ts';
 import { mempoolTransactionsMax, paceBlocksMax } from './limits.ts';
 
 /** A summary of transaction latencies. A latency is the time from submitting a transaction until it is final. */
-interface Waits {
+interface LatencySummary {
   readonly count: number;
   readonly totalMs: number;
   readonly leastMs: number;
@@ -24,7 +24,7 @@ export interface BlockPace {
   readonly transactions: number;
   readonly gasUsed: number;
   /** The latencies of the transactions that were submitted to this validator. Null if there were none. */
-  readonly waits: Waits | null;
+  readonly waits: LatencySummary | null;
 }
 
 /** The statistics of a validator's recent blocks. */
@@ -69,14 +69,14 @@ export class PaceHistory {
 
   #add({ block: { header }, transactions }: FinalBlock): void {
     const atMs = this.#clock.nowMs();
-    let waits: Waits | null = null;
+    let waits: LatencySummary | null = null;
     for (const { hash } of transactions) {
       const submittedAtMs = this.#submittedAtMs.get(hash);
       if (submittedAtMs === undefined) continue;
       this.#submittedAtMs.delete(hash);
       // The difference can be negative if the clock was set back.
       const waitMs = Math.max(0, atMs - submittedAtMs);
-      waits = joinedWaits(waits, { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs });
+      waits = mergeLatencies(waits, { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs });
     }
     this.#blocks.push({ height: header.height, atMs, transactions: transactions.length, gasUsed: Number(header.gasUsed), waits });
     if (this.#blocks.length <= 2 * paceBlocksMax) return;
@@ -89,14 +89,14 @@ export class PaceHistory {
  * Merges the histories of several validators.
  * For each block, keeps the earliest time at which a validator saw it become final, and combines the latencies from all validators.
  */
-export function joinedPace(paces: readonly Pace[]): Pace | null {
+export function mergePaces(paces: readonly Pace[]): Pace | null {
   if (paces.length === 0) return null;
   const blocks = new Map<number, BlockPace>();
   for (const block of paces.flatMap((pace) => pace.blocks)) {
     const known = blocks.get(block.height);
     blocks.set(
       block.height,
-      known === undefined ? block : { ...known, atMs: Math.min(known.atMs, block.atMs), waits: joinedWaits(known.waits, block.waits) },
+      known === undefined ? block : { ...known, atMs: Math.min(known.atMs, block.atMs), waits: mergeLatencies(known.waits, block.waits) },
     );
   }
   return {
@@ -118,7 +118,7 @@ interface PaceSeries {
   readonly blocks: number;
   readonly transactions: number;
   readonly gasUsed: number;
-  readonly waits: Waits | null;
+  readonly waits: LatencySummary | null;
 }
 
 /** Splits a period into `parts` equal intervals, and returns the statistics of each interval. */
@@ -127,11 +127,11 @@ export function paceSeries({ sinceMs, blocks }: Pace, time: { fromMs: number; to
   const partMs = (toMs - fromMs) / parts;
   const within = blocks.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   const counts = new Array<number>(parts).fill(0);
-  const waits = new Array<Waits | null>(parts).fill(null);
+  const waits = new Array<LatencySummary | null>(parts).fill(null);
   for (const block of within) {
     const part = Math.min(parts - 1, Math.floor((block.atMs - fromMs) / partMs));
     counts[part] = (counts[part] as number) + block.transactions;
-    waits[part] = joinedWaits(waits[part] as Waits | null, block.waits);
+    waits[part] = mergeLatencies(waits[part] as LatencySummary | null, block.waits);
   }
   return {
     at: counts.map((_, part) => Math.round(fromMs + (part + 0.5) * partMs)),
@@ -141,11 +141,11 @@ export function paceSeries({ sinceMs, blocks }: Pace, time: { fromMs: number; to
     blocks: within.length,
     transactions: within.reduce((sum, block) => sum + block.transactions, 0),
     gasUsed: within.reduce((sum, block) => sum + block.gasUsed, 0),
-    waits: waits.reduce(joinedWaits, null),
+    waits: waits.reduce(mergeLatencies, null),
   };
 }
 
-function joinedWaits(left: Waits | null, right: Waits | null): Waits | null {
+function mergeLatencies(left: LatencySummary | null, right: LatencySummary | null): LatencySummary | null {
   if (left === null || right === null) return left ?? right;
   return {
     count: left.count + right.count,

@@ -30,7 +30,7 @@ const codeRange: KeyRange = { from: utf8('c'), to: utf8('d') };
  * The key range of the queue of storage slots that are not yet in their tries. A key consists of the account's address and the slot's hash,
  * and an empty value removes a slot. The store sorts the keys into the trie's order, so each trie node is hashed and written about once.
  */
-const queue: KeyRange = { from: utf8('x'), to: utf8('y') };
+const queueRange: KeyRange = { from: utf8('x'), to: utf8('y') };
 
 type Entries = Awaited<ReturnType<StoreView['scan']>>;
 type NodeKey = (path: Uint8Array) => Uint8Array;
@@ -84,7 +84,7 @@ export class StateCopy {
     const { store } = this.#options;
     if (!(await this.#endAccounts())) return false;
     await this.#merge([], endKey);
-    for await (const queued of pagesOf(store, queue)) {
+    for await (const queued of pagesOf(store, queueRange)) {
       if (!isWanted()) return false;
       await store.write(this.#dequeue(queued));
     }
@@ -155,7 +155,7 @@ export class StateCopy {
     for (const { key, value } of changes) {
       if (kindOf(key) === 'a') accounts.push({ key: keccak256(addressIn(key)), value });
       if (kindOf(key) === 's')
-        queued.push({ key: concatBytes(queue.from, addressIn(key), keccak256(key.subarray(21))), value: value ?? noBytes });
+        queued.push({ key: concatBytes(queueRange.from, addressIn(key), keccak256(key.subarray(21))), value: value ?? noBytes });
     }
     await store.write([...changes, ...queued, ...this.#trieWrites(nodeKey, accounts)]);
   }

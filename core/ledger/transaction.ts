@@ -154,24 +154,24 @@ export function transactionDecoder(rules: Common): TransactionDecoder {
 }
 
 /** Caches recently decoded transactions, because all ledgers in a process receive the same transactions. */
-export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak256): TransactionDecoder {
-  const read = new Map<Hex, Extract<TransactionVerdict, { readonly ok: true }>>();
+export function cachingDecoder(decode: TransactionDecoder, keccak256: Keccak256): TransactionDecoder {
+  const cache = new Map<Hex, Extract<TransactionVerdict, { readonly ok: true }>>();
   let bytes = 0;
   return (raw) => {
     if (raw.length > transactionBytesMax) return decode(raw);
     const hash = toHex(keccak256(raw));
-    const known = read.get(hash);
+    const known = cache.get(hash);
     // Return the caller's `raw` array instead of the cached array.
     // TransactionSpread, which forwards transactions to peers, recognises a transaction by the object identity of its array.
     // With the cached array, TransactionSpread would treat a resubmitted transaction as already handled, and ignore it.
     if (known !== undefined) return { ok: true, transaction: { ...known.transaction, raw } };
     const verdict = decode(raw);
     if (!verdict.ok) return verdict;
-    read.set(hash, verdict);
+    cache.set(hash, verdict);
     bytes += raw.length;
-    for (const [oldest, { transaction }] of read) {
-      if (read.size <= readTransactionsMax && bytes <= readTransactionBytesMax) break;
-      read.delete(oldest);
+    for (const [oldest, { transaction }] of cache) {
+      if (cache.size <= readTransactionsMax && bytes <= readTransactionBytesMax) break;
+      cache.delete(oldest);
       bytes -= transaction.raw.length;
     }
     return verdict;

@@ -74,12 +74,12 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));
   if (fault !== null) return fault;
-  const has = new Map(next.flat().map((validator) => [validator.key, validator]));
-  const kept = present.flat().filter(({ key }) => has.has(key));
-  const isOther = kept.length < present.flat().length || kept.length < has.size;
-  const moved = kept.filter((validator) => !isSameValidator(validator, has.get(validator.key))).length;
-  if (!isOther && moved === 0) return say`it changes nothing`;
-  return moved > (isOther ? 0 : 1) ? say`only one validator may be changed at a time` : null;
+  const nextByKey = new Map(next.flat().map((validator) => [validator.key, validator]));
+  const kept = present.flat().filter(({ key }) => nextByKey.has(key));
+  const hasOtherKeys = kept.length < present.flat().length || kept.length < nextByKey.size;
+  const moved = kept.filter((validator) => !isSameValidator(validator, nextByKey.get(validator.key))).length;
+  if (!hasOtherKeys && moved === 0) return say`it changes nothing`;
+  return moved > (hasOtherKeys ? 0 : 1) ? say`only one validator may be changed at a time` : null;
 }
 
 export function isSameValidator(left: ListedValidator, right: ListedValidator | undefined): boolean {

@@ -8,17 +8,17 @@ import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import { quantitiesOf } from '../sharing/listings/quantities.ts';
-import { listingWords } from '../sharing/trade/listing.ts';
+import { listingDescriptionSchema } from '../sharing/trade/listing.ts';
 import { vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { address, datasetRef, done, id32, line, wei } from './shapes.ts';
 
 /** A dataset's terms of use, or null if it has none. `licence` is null if the owner wrote a custom text instead of choosing a licence. */
 export const termsOfUseView = z.strictObject({ hash: id32, licence: z.enum(licenceNames).nullable() }).nullable();
 export type TermsOfUseView = z.infer<typeof termsOfUseView>;
 
-export const listingView = listingWords(line).extend({ terms: termsOfUseView });
+export const listingView = listingDescriptionSchema(line).extend({ terms: termsOfUseView });
 export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
@@ -34,7 +34,7 @@ export function listingTexts({ title, keywords, columns }: Pick<ListingView, 'ti
 }
 
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
-export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
+export const pastRequestView = z.strictObject({ requestId: id32, words: requirementDescriptionView, price: wei, paid: z.int() });
 
 export const catalogueOperations = {
   'catalogue.list': vault.query(searchRequest.extend({ datasetId: id32.optional(), owner: address.optional() }), pageView(listedView)),
@@ -51,7 +51,7 @@ export const catalogueOperations = {
   'market.requests': vault.query(searchRequest, pageView(pastRequestView)),
   /** The prices of the paid sales of recent requests that are similar to `words`. Null if there is no such sale. */
   'market.prices': vault.query(
-    z.strictObject({ words: requirementWordsView }),
+    z.strictObject({ words: requirementDescriptionView }),
     z.strictObject({ sales: z.int(), low: wei, median: wei, high: wei }).nullable(),
   ),
   'market.pastTrades': vault.query(z.strictObject({ owner: address }), pastTradesView),

@@ -13,7 +13,7 @@ export type ConfirmedNameView = z.infer<typeof confirmedNameView>;
 /** An optional field of a purchase. If it is set, nothing is bought unless the owner has exactly this confirmed name. */
 export const demandedName = z.string().optional();
 
-export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedNameView): Sentence {
+export function describeConfirmedName({ name, confirmedBy, authorities }: ConfirmedNameView): Sentence {
   if (authorities === 1) return say`${name} (name confirmed by the operator)`;
   return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
 }
@@ -22,11 +22,14 @@ export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedName
  * Formats a member's name that nobody has confirmed, or returns null if there is none.
  * The name that the user gave takes precedence over the one that the member wrote into an invitation.
  */
-export function privateWords(person: { readonly name: string | null; readonly unconfirmedName?: string | undefined }): Sentence | null {
+export function describePrivateName(person: {
+  readonly name: string | null;
+  readonly unconfirmedName?: string | undefined;
+}): Sentence | null {
   if (person.name !== null) return say`"${person.name}"`;
   return person.unconfirmedName === undefined ? null : say`"${person.unconfirmedName}" (unconfirmed)`;
 }
 
 export function recordedBy(confirmed: ConfirmedNameView | null): Sentence {
-  return confirmed === null ? say`Recorded by an unnamed member` : say`Recorded by ${confirmedWords(confirmed)}`;
+  return confirmed === null ? say`Recorded by an unnamed member` : say`Recorded by ${describeConfirmedName(confirmed)}`;
 }

@@ -53,8 +53,8 @@ export function explainParts(parts: readonly ConnectionPartView[]): LocalizedTex
   const texts = [...parts.flatMap(({ why }) => why ?? []), ...parts.flatMap(({ remedy }) => remedy ?? [])];
   const distinct = new Map(texts.map((text) => [english(text), text]));
   // Drop a text if another one begins with it, because the chain's remedy can start with the other parts' remedy.
-  const isRepeated = (words: string) => [...distinct.keys()].some((other) => other.startsWith(`${words} `));
-  return [...distinct].filter(([words]) => !isRepeated(words)).map(([, text]) => text);
+  const isRepeated = (message: string) => [...distinct.keys()].some((other) => other.startsWith(`${message} `));
+  return [...distinct].filter(([message]) => !isRepeated(message)).map(([, text]) => text);
 }
 
 /** Returns the parts that are known to hold up trading. */

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { holder, tradeRef } from './protection.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { address, id32, line, localizedText, offerIdText, path, savedFile, seconds, wei } from './shapes.ts';
 
 export const evidenceView = z.strictObject({
@@ -23,7 +23,7 @@ export const evidenceView = z.strictObject({
   terms: id32.nullable(),
   outcome: z.enum(['paid', 'at-fault', 'no-verdict']).nullable(),
   summary: localizedText,
-  conditions: requirementWordsView,
+  conditions: requirementDescriptionView,
   /** The owner's column for each requested column. */
   columns: z.array(z.strictObject({ position: z.int(), title: line(300), unit: line(100), decimals: z.int(), rounded: z.boolean() })),
   /** Null if the table is not included. */

@@ -20,7 +20,7 @@ import { healthView } from './health.ts';
 import { type Admitted, admitted, cadenceView, columnCoverageView, listingBuyerView, promiseView } from './listings.ts';
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { acceptUnsealed, address, errorView, id32, line, localizedText, nothing, shortName, wei } from './shapes.ts';
 import { seriesName, sourceRef } from './sources.ts';
 
@@ -206,7 +206,7 @@ export const feedView = z.strictObject({
   everyReading: z.boolean(),
   description: line(2000),
   terms: termsOfUseView,
-  conditions: requirementWordsView,
+  conditions: requirementDescriptionView,
   promise: promiseView,
   cadence: cadenceView,
   recordWithinSeconds: z.int().nullable(),
@@ -240,7 +240,7 @@ export const feedView = z.strictObject({
 export type FeedView = z.infer<typeof feedView>;
 
 export const feedPlanView = z.strictObject({
-  conditions: requirementWordsView,
+  conditions: requirementDescriptionView,
   /** Up to 48 past periods, oldest first. Those that would have been for sale are `waiting`. */
   periods: z.array(feedPeriodView),
   /** For each measurement that varies, a range in round numbers that the past periods meet. */

@@ -17,7 +17,9 @@ export const port = z.int().min(0).max(65_535);
 export const nodePorts = { port, validatorPort: port };
 
 const reach = z.strictObject({ host, tls: z.strictObject({ certificate: path, privateKey: path }) }).partial();
-const place = reach.extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(45), direct: z.boolean() }).partial();
+const nodeLocation = reach
+  .extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(45), direct: z.boolean() })
+  .partial();
 const plan = z.strictObject({ locksOutOlderMembers: z.boolean() });
 const shape = z.strictObject({ name: z.string(), proxies: z.int(), threshold: z.int() });
 const newNetwork = reach.extend({
@@ -31,12 +33,12 @@ const newNetwork = reach.extend({
 
 export const foundingOperations = {
   'ownNetwork.init': noWindow.task(newNetwork, shape.extend({ development: z.boolean(), groups: z.array(z.int()) })),
-  'ownNetwork.initNode': noWindow.task(place.extend({ name: shortName.optional() }), done),
+  'ownNetwork.initNode': noWindow.task(nodeLocation.extend({ name: shortName.optional() }), done),
   /**
    * Creates a node with a network of this one company, or converts a sole operator's stopped network. Safe to repeat.
    * With `startsLater`, a port that cannot be opened now is only a warning.
    */
-  'ownNetwork.foundNode': noWindow.task(place.extend({ name: shortName.optional(), startsLater: z.boolean().optional() }), done),
+  'ownNetwork.foundNode': noWindow.task(nodeLocation.extend({ name: shortName.optional(), startsLater: z.boolean().optional() }), done),
   'ownNetwork.closeOldPorts': noWindow.task(plan, done),
   'ownNetwork.initAuthority': noWindow.task(
     reach.extend({ name: shortName, port }),
@@ -56,10 +58,14 @@ export const foundingOperations = {
     planProgressSchema.nullable(),
     { cancellable: false },
   ),
-  'ownNetwork.move': operator.task(plan.extend({ ...place.shape, newCertificate: z.boolean().optional() }), planProgressSchema.nullable(), {
-    cancellable: false,
-    windowRequest: () => plan.extend({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
-  }),
+  'ownNetwork.move': operator.task(
+    plan.extend({ ...nodeLocation.shape, newCertificate: z.boolean().optional() }),
+    planProgressSchema.nullable(),
+    {
+      cancellable: false,
+      windowRequest: () => plan.extend({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
+    },
+  ),
   /**
    * This call and the next wait until a proposed change has finished. They report progress in the format that the proposing call returned.
    */

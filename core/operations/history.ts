@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { confirmedNameView } from './confirmed-names.ts';
 import { noWindow, vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { address, done, id32, line, nothing, offerIdText, offerRef, path, roleName, savedFile, seconds, wei } from './shapes.ts';
 
 /** The categories of events. */
@@ -37,7 +37,7 @@ export const activityView = eventView.extend({
   /** Set if the event belongs to a free trade. */
   isFree: z.literal(true).exactOptional(),
   /** The request that the event concerns. */
-  words: requirementWordsView.nullable(),
+  words: requirementDescriptionView.nullable(),
   datasetName: line(200).nullable(),
   /** The other party of the trade, or the owner of another member's dataset. */
   other: z.strictObject({ address, role: roleName }).nullable(),

@@ -15,7 +15,7 @@ import { vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { offerContentsView } from './parts.ts';
 import { previewView } from './previews.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import {
   acceptUnsealed,
   address,
@@ -95,7 +95,7 @@ export const pricedView = z.strictObject({
   admits: admitted,
   needsApproval: z.boolean(),
   everyReading: z.boolean(),
-  conditions: requirementWordsView,
+  conditions: requirementDescriptionView,
   description: line(2000),
   /** What the owner's import counted as missing. */
   outliers: z.array(localizedText),
@@ -204,7 +204,7 @@ export const listingOperations = {
   'listing.suggest': vault.query(
     datasetRef,
     z.strictObject({
-      conditions: requirementWordsView,
+      conditions: requirementDescriptionView,
       proofs: z.int(),
       original: offerContentsView.shape.original,
       entry: listingView,
@@ -226,7 +226,7 @@ export const listingOperations = {
       needsApproval: z.boolean().optional(),
       checkOnDelivery: z.boolean(),
       /** The default is what `listing.suggest` returns. */
-      conditions: requirementWordsView.optional(),
+      conditions: requirementDescriptionView.optional(),
       /**
        * If false, a copy without the original file is sold.
        * If omitted, a new listing includes the file, and a new version keeps the current setting.

@@ -17,7 +17,7 @@ import { noWindow, vault } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
 import { offeredData } from './parts.ts';
 import { previewOperations } from './previews.ts';
-import { dryRunView, requirementWordsView } from './requests.ts';
+import { dryRunView, requirementDescriptionView } from './requests.ts';
 import {
   acceptUnsealed,
   address,
@@ -65,7 +65,7 @@ export const offerView = z.strictObject({
   consumer: address,
   price: wei,
   deposit: wei,
-  words: requirementWordsView.nullable(),
+  words: requirementDescriptionView.nullable(),
   /** Whether the buyer checks the readings on delivery, instead of demanding a proof of each. Missing if the request is unknown. */
   checkOnDelivery: z.boolean().exactOptional(),
   /**
@@ -146,7 +146,7 @@ export type TradeTrustView = z.infer<typeof tradeTrustView>;
 export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 
 /** The position of a column. The handler checks that the dataset has this position. */
-const place = z.int().min(0);
+const columnPosition = z.int().min(0);
 
 export const offerOperations = {
   ...previewOperations,
@@ -162,8 +162,8 @@ export const offerOperations = {
    * If `columns` is null, the program matches the columns by their titles.
    */
   'offer.dryRun': vault.query(
-    offeredData.extend({ columns: z.array(place.nullable()).nullable() }),
-    dryRunView.extend({ words: requirementWordsView }),
+    offeredData.extend({ columns: z.array(columnPosition.nullable()).nullable() }),
+    dryRunView.extend({ words: requirementDescriptionView }),
   ),
   /**
    * Makes an offer. With `part`, only chosen columns and rows are offered, and that part is first created and recorded if needed.

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { operationsIn, vault } from './operation.ts';
 import { blockProofView } from './operator-views.ts';
 import { checksView } from './purchases.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { line, localizedText, offerRef, roleName, seconds } from './shapes.ts';
 
 export const protectionStep = z.strictObject({
@@ -27,7 +27,7 @@ export type ProtectionStep = z.infer<typeof protectionStep>;
 
 export const protectionView = z.strictObject({
   side: roleName,
-  words: requirementWordsView.nullable(),
+  words: requirementDescriptionView.nullable(),
   /** Whether the contract has accepted a proof of every reading. */
   provesEveryReading: z.boolean(),
   /** Whether the network has validators of its own, whose signatures `protection.block` can verify. */

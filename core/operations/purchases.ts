@@ -12,7 +12,7 @@ import { columnView } from './datasets.ts';
 import { offerView, statedView } from './offers.ts';
 import { noWindow, vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { address, done, id32, languageName, line, localizedText, offerIdText, offerRef, path, sentenceLengthMax, wei } from './shapes.ts';
 
 export const receivedView = z.strictObject({
@@ -26,7 +26,7 @@ export const receivedView = z.strictObject({
   columns: z.array(columnView),
   owner: address,
   state: line(40),
-  words: requirementWordsView.nullable(),
+  words: requirementDescriptionView.nullable(),
   /** Set if the data was ordered from the catalogue. */
   listingTitle: line(120).exactOptional(),
 });
@@ -42,7 +42,7 @@ export const originView = z
     owner: address,
     /** The name that the owner had at payment, or otherwise has now. */
     confirmed: confirmedNameView.nullable(),
-    words: requirementWordsView,
+    words: requirementDescriptionView,
     price: wei,
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
@@ -61,12 +61,12 @@ export const originView = z
  * A note next to a saved file says where the file comes from. This schema describes the input for that note.
  * `conditions` is the request's text as the window or the command shows it.
  */
-export const noteWordsView = z.strictObject({ language: languageName, conditions: z.string().max(100_000) });
+export const originNoteOptions = z.strictObject({ language: languageName, conditions: z.string().max(100_000) });
 
 export const notePathOf = (file: string): string => `${file}.about.txt`;
 
 /** The request to save received data. With `keepsExisting`, the call fails instead of replacing a file. */
-const saving = offerRef.extend({ path, note: noteWordsView.exactOptional(), keepsExisting: z.boolean().exactOptional() });
+const saving = offerRef.extend({ path, note: originNoteOptions.exactOptional(), keepsExisting: z.boolean().exactOptional() });
 /** In the app, `path` is null if the user cancels the save dialog. */
 const saved = z.strictObject({ path: path.nullable(), bytes: z.int().exactOptional() });
 const exported = saved.extend({ notes: z.array(localizedText).exactOptional(), description: z.string().nullable().exactOptional() });

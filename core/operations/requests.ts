@@ -6,24 +6,24 @@
 
 import { z } from 'zod';
 import { unitForPeople } from '../dataset/units/for-people.ts';
-import { boundOf, requirementWords } from '../proofs/conditions/words.ts';
+import { boundOf, requirementSchemaFor } from '../proofs/conditions/words.ts';
 import { columnView } from './datasets.ts';
 import { vault } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
 import { address, done, errorView, final, id32, line, localizedText, requirementRef, seconds, wei } from './shapes.ts';
 
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
-export const requirementWordsView = requirementWords(line);
-export type RequirementWordsView = z.infer<typeof requirementWordsView>;
+export const requirementDescriptionView = requirementSchemaFor(line);
+export type RequirementDescriptionView = z.infer<typeof requirementDescriptionView>;
 /** A request's conditions as the buyer typed them. The texts are not sanitised, because a command must publish them unchanged. */
-const typedWords = requirementWords((lengthMax) => z.string().max(lengthMax));
+const typedRequirement = requirementSchemaFor((lengthMax) => z.string().max(lengthMax));
 
 /** Returns the texts of a request that a search covers. */
-export function requestTexts(requestId: string, words: RequirementWordsView | null): string[] {
-  if (words === null) return [requestId];
-  const units = words.slots.flatMap((slot) => (slot.kind === 'number' ? [slot.unit, unitForPeople(slot.unit)] : []));
-  const conditions = words.slots.flatMap(({ asks, claims }) => [asks, ...claims.map(boundOf)]);
-  return [requestId, words.title ?? '', ...words.keywords, ...conditions, ...units];
+export function requestTexts(requestId: string, requirement: RequirementDescriptionView | null): string[] {
+  if (requirement === null) return [requestId];
+  const units = requirement.slots.flatMap((slot) => (slot.kind === 'number' ? [slot.unit, unitForPeople(slot.unit)] : []));
+  const conditions = requirement.slots.flatMap(({ asks, claims }) => [asks, ...claims.map(boundOf)]);
+  return [requestId, requirement.title ?? '', ...requirement.keywords, ...conditions, ...units];
 }
 
 export const termsView = z.strictObject({
@@ -50,7 +50,7 @@ export const requirementView = z.strictObject({
    */
   marketClosed: z.boolean().optional(),
   publisher: address,
-  words: requirementWordsView.nullable(),
+  words: requirementDescriptionView.nullable(),
   terms: termsView,
   /** The money that is still locked for a request of version 1. */
   escrow: wei,
@@ -170,10 +170,10 @@ export const requestOperations = {
     pageView(requirementView).extend({ all: z.int(), open: z.int() }),
   ),
   'requirement.get': vault.query(requirementRef, requirementView),
-  'requirement.check': vault.query(z.strictObject({ words: typedWords }), z.strictObject({ problem: localizedText.nullable() })),
+  'requirement.check': vault.query(z.strictObject({ words: typedRequirement }), z.strictObject({ problem: localizedText.nullable() })),
   'requirement.publish': vault.task(
     z.strictObject({
-      words: typedWords,
+      words: typedRequirement,
       price: wei,
       days: z.int().min(1).max(DAYS_MAX),
       /** The number of days after the request's deadline during which nobody else may buy the data. 0 means no exclusivity. */

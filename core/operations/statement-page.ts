@@ -76,7 +76,7 @@ function headerHtml({ issuer, recipient, facts }: Letter): string {
 function tableHtml({ columns, rows, total }: Table, language: Language): string {
   const cells = (values: readonly Cell[]) =>
     values.map((value) => `<td class="${kindOf(value)}">${cellHtml(value, language)}</td>`).join('');
-  const head = columns.map((name, place) => `<th${kindOf(rows[0]?.[place]) === 'amount' ? ' class="amount"' : ''}>${escaped(name)}</th>`);
+  const head = columns.map((name, index) => `<th${kindOf(rows[0]?.[index]) === 'amount' ? ' class="amount"' : ''}>${escaped(name)}</th>`);
   return [
     `<table${columns.length <= 3 ? ' class="narrow"' : ''}><thead><tr>${head.join('')}</tr></thead><tbody>`,
     ...rows.map((values) => `<tr>${cells(values)}</tr>`),

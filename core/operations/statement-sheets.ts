@@ -90,7 +90,7 @@ function networkSheet(statement: SettlementView, translate: Translate, nowMs: nu
     ],
     summary: memberTable(statement, translate, printedSums, isInMoney ? ownSums : allSums),
     columns: [translate(say`Member`), ...trades.columns],
-    rows: trades.rows.map((row, place) => [entries[place]?.name ?? '', ...row]),
+    rows: trades.rows.map((row, index) => [entries[index]?.name ?? '', ...row]),
     total: trades.total && [translate(say`Total`), '', ...trades.total.slice(1)],
   };
 }
@@ -171,9 +171,9 @@ function tradeTable(
   const names = [say`Day`, say`Kind`, say`Request`, say`Other party`, say`Offer`, say`Coins`];
   return {
     columns: [...names, ...ifMoney(say`Rate`, say`Amount`, say`Currency`)].map((name) => translate(name)),
-    rows: entries.map(({ atSeconds, kind, subject, offerId, wei, rate, money }, place) => [
+    rows: entries.map(({ atSeconds, kind, subject, offerId, wei, rate, money }, index) => [
       // Without the `#`, a spreadsheet would treat the id as a number and round it.
-      ...[{ utcSeconds: atSeconds }, translate(kinds[kind]), subject, others[place] ?? '', `#${offerId.slice(0, 12)}`],
+      ...[{ utcSeconds: atSeconds }, translate(kinds[kind]), subject, others[index] ?? '', `#${offerId.slice(0, 12)}`],
       priceCell(wei, translate(say`Free`)),
       ...ifMoney<Cell>({ decimal: rate }, { decimal: money }, money === null ? '' : (currency ?? '')),
     ]),
@@ -196,14 +196,14 @@ function sumTable<Name extends SumName>(
   directed = directedSums,
 ): Table {
   const rowOf = (name: Name): Cell[] => {
-    const words = directed[name];
+    const labels = directed[name];
     const money = line.money[name];
-    const isTurned = words !== undefined && (money ?? line[name]).startsWith('-');
+    const isTurned = labels !== undefined && (money ?? line[name]).startsWith('-');
     const wei = isTurned ? -BigInt(line[name]) : BigInt(line[name]);
     // Omit the coins where they could contradict the real money that the member pays, which can happen if several rates apply.
-    const hasCoins = words === undefined || money === null || ((name === 'owed' || name === 'deposits') && wei >= 0n);
+    const hasCoins = labels === undefined || money === null || ((name === 'owed' || name === 'deposits') && wei >= 0n);
     return [
-      translate(words === undefined || isZeroMoney(money ?? roundedCoins(line[name])) ? printedSums[name] : words[isTurned ? 1 : 0]),
+      translate(labels === undefined || isZeroMoney(money ?? roundedCoins(line[name])) ? printedSums[name] : labels[isTurned ? 1 : 0]),
       hasCoins ? { wei: String(wei) } : { decimal: null },
       ...(currency === null ? [] : [{ decimal: isTurned ? negatedMoney(money) : money }]),
     ];
@@ -219,16 +219,16 @@ function sumTable<Name extends SumName>(
 /**
  * Returns one row for each member. The columns up to the note are a released CSV format, so the amounts in real money come after the note.
  */
-function memberTable({ lines, currency }: SettlementView, translate: Translate, words: typeof sums, inCoins: readonly SumName[]): Table {
+function memberTable({ lines, currency }: SettlementView, translate: Translate, labels: typeof sums, inCoins: readonly SumName[]): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);
   const figures = (of: readonly SettlementLineView[], note: string) => [
     ...inCoins.map((name) => weiTotal(of.map((line) => line[name]))),
     note,
     ...inMoney.map((name) => moneyTotal(of.map(({ money }) => money[name]))),
   ];
-  const heads = [say`Member`, say`Contact`, ...inCoins.map((name) => words[name]), say`Note`].map((head) => translate(head));
+  const heads = [say`Member`, say`Contact`, ...inCoins.map((name) => labels[name]), say`Note`].map((head) => translate(head));
   return {
-    columns: [...heads, ...inMoney.map((name) => `${translate(words[name])} (${currency})`)],
+    columns: [...heads, ...inMoney.map((name) => `${translate(labels[name])} (${currency})`)],
     rows: lines.map((line) => [line.name, line.contact, ...figures([line], line.note)]),
     total: [translate(say`Total`), '', ...figures(lines, '')],
   };

@@ -12,7 +12,7 @@ import { healthView } from './health.ts';
 import { acceptedListing, cadenceView, columnCoverageView, promiseView } from './listings.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
-import { requirementWordsView } from './requests.ts';
+import { requirementDescriptionView } from './requests.ts';
 import { address, errorView, id32, line, localizedText, offerIdText, path, wei } from './shapes.ts';
 import { shareReadersView } from './shares.ts';
 
@@ -69,7 +69,7 @@ const versionFields = {
   version: z.int(),
   title: line(120),
   price: wei,
-  conditions: requirementWordsView,
+  conditions: requirementDescriptionView,
   promise: promiseView,
   everyReading: z.boolean(),
   terms: termsOfUseView,

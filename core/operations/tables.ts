@@ -83,4 +83,4 @@ export const contentView = z.strictObject({
 });
 export type ContentView = z.infer<typeof contentView>;
 /** Identifies a table: one of the profile's datasets, or received data. */
-export type TablePlace = { readonly kind: 'own'; readonly datasetId: string } | { readonly kind: 'received'; readonly offerId: string };
+export type StoredTableRef = { readonly kind: 'own'; readonly datasetId: string } | { readonly kind: 'received'; readonly offerId: string };

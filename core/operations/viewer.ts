@@ -37,11 +37,11 @@ export type ViewerSubject = z.infer<typeof viewerSubject>;
 
 const subjectRef = z.strictObject({ subject: viewerSubject });
 const AXIS_MAX = 1000 * secondsMax;
-const place = z.number().min(-AXIS_MAX).max(AXIS_MAX);
+const axisPosition = z.number().min(-AXIS_MAX).max(AXIS_MAX);
 /**
  * A range of the axis, which includes `from` and excludes `to`. Null sets no limit. Rows without a time are included only if both are null.
  */
-const rangeRef = subjectRef.extend({ from: place.nullable(), to: place.nullable() });
+const rangeRef = subjectRef.extend({ from: axisPosition.nullable(), to: axisPosition.nullable() });
 /** A range, and the series (columns) to read. The default is all series. */
 const tableRef = rangeRef.extend({ series: z.array(seriesName).max(COLUMNS_MAX).optional() });
 const range = z.strictObject({ from: z.number(), to: z.number() });
@@ -142,7 +142,7 @@ export const viewerOperations = {
     rangeRef,
     z.strictObject({ items: z.array(viewerPeriods), isComplete: z.boolean(), findings: z.array(periodFinding).optional() }),
   ),
-  'viewer.period': holder.query(subjectRef.extend({ atMs: place }), viewerPeriod.nullable()),
+  'viewer.period': holder.query(subjectRef.extend({ atMs: axisPosition }), viewerPeriod.nullable()),
   /** Writes all rows of the range. It replaces an existing file unless `replaces` is false. */
   'viewer.export': holder.task(
     tableRef.extend({ format: z.enum(exportFormats), path, replaces: z.boolean().optional() }),

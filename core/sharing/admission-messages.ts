@@ -63,7 +63,7 @@ type AdmissionRefusal = (typeof admissionRefusals)[number];
 export const admissionOutcomeSchema = z.object({ outcome: z.enum(['admitted', ...admissionRefusals]) });
 export type AdmissionOutcome = z.infer<typeof admissionOutcomeSchema>['outcome'];
 
-const refusalWords: Readonly<Record<AdmissionRefusal, Sentence>> = {
+const refusalMessages: Readonly<Record<AdmissionRefusal, Sentence>> = {
   used: say`This invitation has been used already, and it works only once.`,
   expired: say`This invitation has expired.`,
   withdrawn: say`The operator has withdrawn this invitation.`,
@@ -76,7 +76,7 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
   return new AppError(
     'ADMISSION_REFUSED',
     {
-      what: refusalWords[reason],
+      what: refusalMessages[reason],
       consequence: 'This invitation has not made you a member. The operator has your application.',
       remedy: 'Call the sender, and ask for the approval of your application.',
     },

@@ -7,7 +7,7 @@ import type { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { TradePayment } from './settlement.ts';
 import type { TimelineEntry } from './timeline.ts';
-import type { OfferWords, SaleState, TradeOffer, TradeRequest } from './trade/market.ts';
+import type { PublishedOfferData, SaleState, TradeOffer, TradeRequest } from './trade/market.ts';
 
 export interface IndexedEvent extends TimelineEntry {
   /** The time of the event's block, in Unix seconds. */
@@ -21,7 +21,7 @@ export interface IndexedRequest extends TradeRequest, Pick<IndexedEvent, 'blockN
 }
 
 /** An offer of version 2, with the block and time at which it was last made. */
-export interface IndexedOffer extends TradeOffer, OfferWords, Pick<IndexedEvent, 'blockNumber' | 'atSeconds'> {
+export interface IndexedOffer extends TradeOffer, PublishedOfferData, Pick<IndexedEvent, 'blockNumber' | 'atSeconds'> {
   readonly price: bigint;
 }
 

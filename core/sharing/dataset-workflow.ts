@@ -30,7 +30,7 @@ import { SEAL_SALT_BYTES, type Sealing, sealedLength } from './seal/payload.ts';
 import { failureToReport, type PkgPort, type Proxies, type ProxyPort, resultsOf, type TransferOptions } from './service-ports.ts';
 import { identityOfDataset } from './trade/header-check.ts';
 import { dataRecordTypes, signTypedData } from './typed-data.ts';
-import { bring, type Machine } from './workflow.ts';
+import { type Machine, submitOrAcceptDone } from './workflow.ts';
 
 /** The file operations that the workflow needs. */
 export interface DatasetFiles {
@@ -207,7 +207,7 @@ async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, w
       held.ciphertextHash === ciphertextHash
     );
   };
-  const sent = await bring(isRecorded, () =>
+  const sent = await submitOrAcceptDone(isRecorded, () =>
     outbox.perform(`record-${datasetId.slice(2)}`, account, {
       contract: 'dataRecords',
       address: domain.verifyingContract,

@@ -33,7 +33,7 @@ export const ratesSchema = z.object({
     .array(rate)
     .min(1)
     .max(RATES_MAX)
-    .refine((all) => all.every(({ from }, place) => (all[place - 1]?.from ?? '') < from), 'must have one rate for a day, oldest first'),
+    .refine((all) => all.every(({ from }, index) => (all[index - 1]?.from ?? '') < from), 'must have one rate for a day, oldest first'),
 });
 export type Rates = z.infer<typeof ratesSchema>;
 

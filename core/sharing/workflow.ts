@@ -51,7 +51,7 @@ export async function advance<State extends string, Work extends { readonly stat
  * The contract then rejects our transaction. If `isDone` confirms that the message has taken effect, this function returns undefined.
  * Throwing in that case would block the workflow, and the owner could lose the deposit.
  */
-export async function bring<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
+export async function submitOrAcceptDone<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
   try {
     return await send();
   } catch (error) {

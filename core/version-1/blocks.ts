@@ -12,20 +12,20 @@ import { columnView } from './column-view.ts';
 import { STORED_MIN } from './constants.ts';
 import { CsvRowIndex } from './csv-row-index.ts';
 import { DatasetFolder } from './dataset-folder.ts';
-import { type Column, promisedColumns } from './schema.ts';
+import { type Column, committedColumns } from './schema.ts';
 import { storedOffset } from './stored-integer.ts';
 
 /** Version 1 stores times in milliseconds, which are seconds with three decimal places. */
-const MILLISECONDS = 3;
+const TIME_DECIMALS = 3;
 
-export async function openBlocks(place: KeyedFolder): Promise<TableBlocks> {
-  const folder = await DatasetFolder.open(place);
+export async function openBlocks(keyedFolder: KeyedFolder): Promise<TableBlocks> {
+  const folder = await DatasetFolder.open(keyedFolder);
   const { schema, rows, reading, file } = folder.document;
   let index: CsvRowIndex | undefined;
   return {
     rows,
     columns: schema.columns.map(columnView).map(({ type: kind, name: title, unit, scale }) => {
-      return { kind, title, unit, decimals: kind === 'time' ? MILLISECONDS : scale, rounded: false };
+      return { kind, title, unit, decimals: kind === 'time' ? TIME_DECIMALS : scale, rounded: false };
     }),
     async block(position, number) {
       const column = schema.columns[position] as Column;
@@ -34,7 +34,7 @@ export async function openBlocks(place: KeyedFolder): Promise<TableBlocks> {
         index ??= await CsvRowIndex.build(folder.source, reading, file.size, {});
         return (await index.rows(firstRow, blockRows(rows, number))).map((cells) => cells[column.source] ?? '');
       }
-      const bytes = await folder.read(promisedColumns(schema).indexOf(column), firstRow, blockRows(rows, number));
+      const bytes = await folder.read(committedColumns(schema).indexOf(column), firstRow, blockRows(rows, number));
       const offset = storedOffset(column.width);
       return BigInt64Array.from(storedValues(column.width, bytes), (stored) => (stored < STORED_MIN ? EMPTY : stored - offset));
     },

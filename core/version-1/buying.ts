@@ -10,13 +10,13 @@ import { say } from '../base/sentence.ts';
 import { unknownHere } from '../sharing/trade/purchase-workflow.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
+import { type FirstHome, type HomeAccess, withFirstProxies } from './home.ts';
 import type { MarketOffer } from './market.ts';
 import { type PurchaseWork, purchaseDocument, purchaseMachine } from './purchase-workflow.ts';
 import { type RequirementWork, requirementDocument } from './requirement-workflow.ts';
 
 /** Returns the requirements that this home has drafted or published. */
-export function requirements(home: OpenHome): Promise<RequirementWork[]> {
+export function requirements(home: HomeAccess): Promise<RequirementWork[]> {
   return home.records(requirementDocument);
 }
 

@@ -20,7 +20,7 @@ import { taggedDigest } from '../dataset/field.ts';
 import { parseTimestamp, type TimeReading } from '../dataset/timestamp.ts';
 import { STORED_MIN, STORED_MISSING } from './constants.ts';
 import { normalizeLabel } from './labels.ts';
-import type { ColumnWidth, PromisedColumn } from './schema.ts';
+import type { ColumnWidth, CommittedColumn } from './schema.ts';
 import { storedEnd, storedInteger, storedOffset } from './stored-integer.ts';
 
 /** The number and time formats of a file. */
@@ -37,7 +37,7 @@ export type CellVerdict =
   { readonly ok: true; readonly stored: bigint; readonly error: Decimal } | { readonly ok: false; readonly problem: CellProblem };
 
 /** Converts a cell's text to its stored value. Ignores surrounding white space. */
-export function encodeCell(column: PromisedColumn, cell: string, reading: CellReading): CellVerdict {
+export function encodeCell(column: CommittedColumn, cell: string, reading: CellReading): CellVerdict {
   const text = cell.trim();
   if (text === '') return column.type === 'time' ? refused('missing-time') : { ok: true, stored: STORED_MISSING, error: DECIMAL_ZERO };
   if (column.type === 'category') return encodeCategory(text);
@@ -57,7 +57,7 @@ export function categoryStored(value: string): bigint {
 /**
  * Formats a stored value as a decimal number, as an ISO 8601 time in UTC, or as a category's hash. A missing value gives an empty string.
  */
-export function formatStored(column: Pick<PromisedColumn, 'type' | 'scale' | 'width'>, stored: bigint): string {
+export function formatStored(column: Pick<CommittedColumn, 'type' | 'scale' | 'width'>, stored: bigint): string {
   if (stored < STORED_MIN) return '';
   if (column.type === 'category') return `0x${stored.toString(16).padStart(16, '0')}`;
   const integer = stored - storedOffset(column.width);
@@ -67,7 +67,7 @@ export function formatStored(column: Pick<PromisedColumn, 'type' | 'scale' | 'wi
 }
 
 /** Returns the smallest and the largest value that a column of numbers or times can hold. */
-export function columnRange(column: PromisedColumn): { readonly low: string; readonly high: string } {
+export function columnRange(column: CommittedColumn): { readonly low: string; readonly high: string } {
   return { low: formatStored(column, STORED_MIN), high: formatStored(column, storedEnd(column.width) - 1n) };
 }
 

@@ -12,7 +12,7 @@ import { type FieldHash, prf } from '../dataset/field.ts';
 import { hashChildren, treeLevels, treeRoot } from '../dataset/poseidon-tree.ts';
 import { type ColumnReader, segmentPacks } from './canonical-column.ts';
 import { COLUMNS_MAX, ROWS_MAX, SEGMENT_ROWS, SEGMENT_TREE_DEPTH, TAG_DATASET, TAG_SEGMENT } from './constants.ts';
-import { type ColumnWidth, columnHash, keywordTags, promisedColumns, type Schema } from './schema.ts';
+import { type ColumnWidth, columnHash, committedColumns, keywordTags, type Schema } from './schema.ts';
 
 /** Everything that is hashed into a dataset's root, except the cells. */
 export interface DatasetFacts {
@@ -95,7 +95,7 @@ export async function commitDataset(
   hash: FieldHash,
   options: { readonly signal?: AbortSignal | undefined; readonly onProgress?: ((progress: CommitProgress) => void) | undefined } = {},
 ): Promise<Commitment> {
-  const promised = promisedColumns(facts.schema);
+  const promised = committedColumns(facts.schema);
   assert(facts.totalRows >= 1 && facts.totalRows <= ROWS_MAX, 'a dataset must have 1 to ROWS_MAX rows');
   assert(promised.length >= 1 && promised.length <= COLUMNS_MAX, 'a dataset must have 1 to COLUMNS_MAX committed columns');
   assert(seed.length === 32, 'the seed must have 32 bytes');

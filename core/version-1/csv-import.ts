@@ -128,10 +128,10 @@ async function* dataRecords(
   if (rows === 0) throw empty();
 }
 
-async function* readSource(place: KeyedPath, options: ImportOptions): AsyncGenerator<Uint8Array> {
+async function* readSource(location: KeyedPath, options: ImportOptions): AsyncGenerator<Uint8Array> {
   let file: KeyedFile | undefined;
   try {
-    file = await KeyedFile.open(place);
+    file = await KeyedFile.open(location);
     let bytesRead = 0;
     for await (const chunk of file.pieces(0, file.size, READ_CHUNK_BYTES)) {
       options.signal?.throwIfAborted();
@@ -140,7 +140,7 @@ async function* readSource(place: KeyedPath, options: ImportOptions): AsyncGener
       options.onProgress?.({ bytesRead, bytesTotal: file.size });
     }
   } catch (error) {
-    throw unreadable(place.path, error);
+    throw unreadable(location.path, error);
   } finally {
     await file?.close();
   }

@@ -19,7 +19,7 @@ import type { TransferOptions } from '../sharing/service-ports.ts';
 import { commitDataset } from './commitment.ts';
 import { type DatasetDocument, DatasetFolder, readDocument } from './dataset-folder.ts';
 import { receivePayload } from './dataset-payload.ts';
-import type { DatasetPlace, FirstWorker, Recomputed } from './dataset-work.ts';
+import type { DatasetRef, FirstWorker, Recomputed } from './dataset-work.ts';
 
 export class FirstDatasets implements FirstWorker {
   readonly #folders: HomeFolders;
@@ -30,8 +30,8 @@ export class FirstDatasets implements FirstWorker {
     this.#hash = hash;
   }
 
-  async description(place: DatasetPlace): Promise<DatasetDocument | undefined> {
-    const files = this.#folders.filesAt(place);
+  async description(dataset: DatasetRef): Promise<DatasetDocument | undefined> {
+    const files = this.#folders.filesAt(dataset);
     if (!existsSync(files.path)) return undefined;
     const folder = await DatasetFolder.open(files);
     await folder.close();
@@ -39,13 +39,13 @@ export class FirstDatasets implements FirstWorker {
   }
 
   async unpack(
-    place: DatasetPlace,
+    dataset: DatasetRef,
     key: Uint8Array,
     label: FileLabel,
     expected: { datasetRoot: bigint; owner: Hex; datasetId: Hex },
     options: TransferOptions,
   ): Promise<void> {
-    const folder = this.#folders.filesAt(place);
+    const folder = this.#folders.filesAt(dataset);
     // If the folder exists, the payload is already unpacked. The folder gets its final name only after all checks have passed.
     if (existsSync(folder.path)) return;
     const { onProgress, signal } = options;

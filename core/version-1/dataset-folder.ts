@@ -17,7 +17,7 @@ import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { type ColumnReader, columnLength, storedBytes } from './canonical-column.ts';
 import { type DatasetDescription, descriptionMembers, hexOf } from './description.ts';
-import { promisedColumns } from './schema.ts';
+import { committedColumns } from './schema.ts';
 
 const FOLDER_VERSION = 1;
 const DOCUMENT_NAME = 'dataset.json';
@@ -70,33 +70,33 @@ export class DatasetFolderWriter {
    * @throws AppError `DATASET_FOLDER_EXISTS`, `DATASET_STORAGE_FAILED`
    */
   static async create(folder: KeyedFolder, columnCount: number): Promise<DatasetFolderWriter> {
-    const place = resolve(folder.path);
-    const partial = { ...folder, path: place + PARTIAL_SUFFIX };
-    return storage(place, async () => {
-      if (await exists(place)) throw folderExists(place);
+    const finalPath = resolve(folder.path);
+    const partial = { ...folder, path: finalPath + PARTIAL_SUFFIX };
+    return withStorageErrors(finalPath, async () => {
+      if (await exists(finalPath)) throw folderExists(finalPath);
       await rm(partial.path, { recursive: true, force: true });
       await mkdir(partial.path, { recursive: true, mode: 0o700 });
       const source = await createHashedFile(fileIn(partial, SOURCE_NAME));
       const columns: HashedFile[] = [];
       for (let position = 0; position < columnCount; position++)
         columns.push(await createHashedFile(fileIn(partial, columnName(position))));
-      return new DatasetFolderWriter(place, partial, source, columns);
+      return new DatasetFolderWriter(finalPath, partial, source, columns);
     });
   }
 
   /** Appends to the original file. */
   async writeSource(bytes: Uint8Array): Promise<void> {
-    await storage(this.#folder, () => append(this.#source, bytes));
+    await withStorageErrors(this.#folder, () => append(this.#source, bytes));
   }
 
   /** Appends stored values to the file of a committed column. `bytes` must be in the canonical form (canonical-column.ts). */
   async writeColumn(position: number, bytes: Uint8Array): Promise<void> {
-    await storage(this.#folder, () => append(this.#column(position), bytes));
+    await withStorageErrors(this.#folder, () => append(this.#column(position), bytes));
   }
 
   /** Reads back a byte range of a column. */
   async readColumn(position: number, offset: number, length: number): Promise<Uint8Array> {
-    return storage(this.#folder, () => this.#column(position).file.read(offset, length));
+    return withStorageErrors(this.#folder, () => this.#column(position).file.read(offset, length));
   }
 
   /** The original file. It can be read after {@link sealSource}. */
@@ -114,7 +114,7 @@ export class DatasetFolderWriter {
   /** Flushes all files and gives the folder its final name. Returns the complete document. */
   async finish(content: Omit<DatasetDocument, 'columnHashes'>): Promise<DatasetDocument> {
     const document = { ...content, columnHashes: this.#columns.map(({ hash }) => toHex(hash.digest())) };
-    return storage(this.#folder, async () => {
+    return withStorageErrors(this.#folder, async () => {
       for (const { file } of this.#columns) await file.finish();
       for (const { file } of [this.#source, ...this.#columns]) await file.close();
       await writeDescription(this.#partial, DOCUMENT_NAME, JSON.stringify({ version: FOLDER_VERSION, ...document }));
@@ -178,8 +178,8 @@ export class DatasetFolder implements ColumnReader {
     const document = await readDocument({ ...folder, path });
     const columns: KeyedFile[] = [];
     try {
-      return await storage(path, async () => {
-        for (const [position, column] of promisedColumns(document.schema).entries()) {
+      return await withStorageErrors(path, async () => {
+        for (const [position, column] of committedColumns(document.schema).entries()) {
           const file = await KeyedFile.open(await storedFile(folder, columnName(position)));
           columns.push(file);
           if (file.size !== columnLength(column.width, document.rows))
@@ -198,11 +198,11 @@ export class DatasetFolder implements ColumnReader {
   }
 
   async read(position: number, firstRow: number, rows: number): Promise<Uint8Array> {
-    const column = promisedColumns(this.document.schema)[position];
+    const column = committedColumns(this.document.schema)[position];
     const file = this.#columns[position];
     assert(column !== undefined && file !== undefined, 'the column must exist');
     const length = columnLength(column.width, rows);
-    const bytes = await storage(this.path, () => file.read(firstRow * storedBytes(column.width), length));
+    const bytes = await withStorageErrors(this.path, () => file.read(firstRow * storedBytes(column.width), length));
     if (bytes.length !== length) throw damaged(this.path, say`the column "${column.name}" ends early`);
     return bytes;
   }
@@ -245,7 +245,9 @@ export class DatasetFolder implements ColumnReader {
 /** Reads a folder's `dataset.json`. Throws like {@link DatasetFolder.open}. */
 export async function readDocument(folder: KeyedFolder): Promise<DatasetDocument> {
   const { path } = folder;
-  const json = await storage(path, async () => openDescription(folder, DOCUMENT_NAME, await readFile(join(path, DOCUMENT_NAME), 'utf8')));
+  const json = await withStorageErrors(path, async () =>
+    openDescription(folder, DOCUMENT_NAME, await readFile(join(path, DOCUMENT_NAME), 'utf8')),
+  );
   if (json === undefined) throw damaged(path, say`dataset.json is not JSON`);
   const version = z.looseObject({ version: z.int() }).safeParse(json);
   if (version.success && version.data.version > FOLDER_VERSION) {
@@ -258,7 +260,7 @@ export async function readDocument(folder: KeyedFolder): Promise<DatasetDocument
   const result = documentShape.safeParse(json);
   if (!result.success) throw damaged(path, say`dataset.json is malformed: ${z.prettifyError(result.error)}`, result.error);
   const { statistics, rounding, columnHashes } = result.data;
-  const columnCount = promisedColumns(result.data.schema).length;
+  const columnCount = committedColumns(result.data.schema).length;
   if (statistics.length !== columnCount || columnHashes.length !== columnCount || (rounding !== null && rounding.length !== columnCount))
     throw damaged(path, say`dataset.json does not describe every column`);
   const { version: _, ...content } = result.data;
@@ -280,7 +282,7 @@ async function exists(path: string): Promise<boolean> {
 }
 
 /** Runs a file operation and converts system errors to an AppError with the path. */
-async function storage<Result>(path: string, operation: () => Promise<Result>): Promise<Result> {
+async function withStorageErrors<Result>(path: string, operation: () => Promise<Result>): Promise<Result> {
   try {
     return await operation();
   } catch (error) {

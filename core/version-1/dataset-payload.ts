@@ -17,7 +17,7 @@ import { type CommitProgress, commitDataset } from './commitment.ts';
 import { importCsv } from './csv-import.ts';
 import { type DatasetDocument, DatasetFolder, DatasetFolderWriter } from './dataset-folder.ts';
 import { type PayloadManifest, type PayloadRefusal, readPayload } from './payload.ts';
-import { promisedColumns } from './schema.ts';
+import { committedColumns } from './schema.ts';
 
 /** The number of rows that are compared in one batch. */
 const COMPARED_ROWS = 8192;
@@ -56,25 +56,25 @@ export async function receivePayload(
   options: { readonly signal?: AbortSignal | undefined; readonly onProgress?: ((progress: CommitProgress) => void) | undefined } = {},
 ): Promise<ReceivedPayload> {
   let writer: DatasetFolderWriter | undefined;
-  const begun = (): DatasetFolderWriter => writer as DatasetFolderWriter;
+  const currentWriter = (): DatasetFolderWriter => writer as DatasetFolderWriter;
   let finished = false;
   try {
     const reading = await readPayload(bytes, expected.length, {
       begin: async (manifest) => {
-        writer = await DatasetFolderWriter.create(folder, promisedColumns(manifest.schema).length);
+        writer = await DatasetFolderWriter.create(folder, committedColumns(manifest.schema).length);
       },
-      column: (position, chunk) => begun().writeColumn(position, chunk),
-      file: (chunk) => begun().writeSource(chunk),
+      column: (position, chunk) => currentWriter().writeColumn(position, chunk),
+      file: (chunk) => currentWriter().writeSource(chunk),
     });
     if (!reading.ok) return reading;
     const { manifest, statistics } = reading;
-    const { sha256 } = await begun().sealSource();
+    const { sha256 } = await currentWriter().sealSource();
     if (sha256 !== manifest.file.sha256) return refusal('file-differs', say`the original file does not match the hash in the manifest`);
     const facts = { ...manifest, totalRows: manifest.rows, fileHash: sha256, owner: expected.owner, datasetId: expected.datasetId };
-    const { datasetRoot } = await commitDataset(facts, fromHex(manifest.seed), writtenColumns(begun(), manifest), hash, options);
+    const { datasetRoot } = await commitDataset(facts, fromHex(manifest.seed), writtenColumns(currentWriter(), manifest), hash, options);
     if (datasetRoot !== expected.datasetRoot)
       return refusal('root-differs', say`its cells do not match the owner's commitment on the chain`);
-    const contradiction = await contradictionOfFile(begun(), manifest, temporaryFolder(`${folder.path}.imported`), options.signal);
+    const contradiction = await contradictionOfFile(currentWriter(), manifest, temporaryFolder(`${folder.path}.imported`), options.signal);
     if (contradiction !== null)
       return {
         ok: false,
@@ -82,7 +82,7 @@ export async function receivePayload(
         detail: say`The payload is refused: its original file does not match the committed cells: ${contradiction}`,
       };
     const { schema, reading: fileReading, rows, file, seed, keywords } = manifest;
-    const document = await begun().finish({
+    const document = await currentWriter().finish({
       schema,
       reading: fileReading,
       rows,
@@ -137,7 +137,7 @@ async function firstDifference(
   { schema, rows }: PayloadManifest,
   signal: AbortSignal | undefined,
 ): Promise<Sentence | null> {
-  for (const [position, column] of promisedColumns(schema).entries()) {
+  for (const [position, column] of committedColumns(schema).entries()) {
     for (let row = 0; row < rows; row += COMPARED_ROWS) {
       signal?.throwIfAborted();
       const count = Math.min(rows - row, COMPARED_ROWS);
@@ -149,7 +149,7 @@ async function firstDifference(
 }
 
 function writtenColumns(writer: DatasetFolderWriter, manifest: PayloadManifest): ColumnReader {
-  const columns = promisedColumns(manifest.schema);
+  const columns = committedColumns(manifest.schema);
   return {
     read: (position, firstRow, rows) => {
       const width = columns[position]?.width ?? 64;

@@ -9,7 +9,7 @@ import type { TransferOptions } from '../sharing/service-ports.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
 
 /** Identifies a dataset that the user owns or has received. */
-export type DatasetPlace = { readonly kind: 'own'; readonly datasetId: Hex } | { readonly kind: 'received'; readonly offerId: string };
+export type DatasetRef = { readonly kind: 'own'; readonly datasetId: Hex } | { readonly kind: 'received'; readonly offerId: string };
 
 /** Hashes recomputed from the received data on disk. */
 export interface Recomputed {
@@ -22,10 +22,10 @@ export interface Recomputed {
 
 export interface FirstWorker {
   /** Reads a dataset's `dataset.json`. Returns undefined if the dataset is not in this home. */
-  description(place: DatasetPlace): Promise<DatasetDocument | undefined>;
+  description(dataset: DatasetRef): Promise<DatasetDocument | undefined>;
   /** Decrypts a payload, checks it against the record on the chain, and writes it to a new folder. Idempotent. */
   unpack(
-    place: DatasetPlace,
+    dataset: DatasetRef,
     key: Uint8Array,
     label: FileLabel,
     expected: { datasetRoot: bigint; owner: Hex; datasetId: Hex },

@@ -4,7 +4,7 @@
  */
 
 import { contractReader } from '../adapters/chain/contract-calls.ts';
-import { asking } from '../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../adapters/chain/contract-events.ts';
 import { finalStateTag } from '../adapters/chain/finality.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
 import { subjectOf } from '../adapters/chain/index/row-codec.ts';
@@ -13,7 +13,7 @@ import type { Hex } from '../base/bytes.ts';
 import { firstRecords } from '../sharing/chain.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import type { MarketOffer, MarketReader } from './market.ts';
-import { readRequirementWords } from './requirement-document.ts';
+import { readRequirementJson } from './requirement-document.ts';
 
 export function createEthersMarket(index: ChainIndex): MarketReader {
   const { provider } = index;
@@ -21,10 +21,10 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
   const market = contractReader(provider, 'sharingMarket', contracts.sharingMarket);
   const records = contractReader(provider, 'dataRecords', firstRecords(contracts));
   const stateTag = () => finalStateTag(provider, chain.confirmations);
-  const requirementOf = asking(async (requestId: Hex) => market('requirementOf', [requestId], await stateTag()));
-  const creditOf = asking(async (account: Hex) => market('creditOf', [account], await stateTag()));
+  const requirementOf = withChainErrors(async (requestId: Hex) => market('requirementOf', [requestId], await stateTag()));
+  const creditOf = withChainErrors(async (account: Hex) => market('creditOf', [account], await stateTag()));
 
-  const offerOf = asking(async (offerId: bigint): Promise<MarketOffer | null> => {
+  const offerOf = withChainErrors(async (offerId: bigint): Promise<MarketOffer | null> => {
     const consumer = await index.read((tables) => tables.item('firstOffer', subjectOf(offerId))?.buyer);
     if (consumer === undefined) return null;
     const held = await market('offerOf', [offerId], await stateTag());
@@ -57,7 +57,7 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
       );
       const asked = published.args.fields;
       const fields = { ...asked, slotCount: Number(asked.slotCount), width: Number(asked.width) };
-      const document = readRequirementWords(published.args.words, fields);
+      const document = readRequirementJson(published.args.words, fields);
       return { requestId, state: state === 1n ? 'open' : 'closed', publisher, escrow, requirementHash, fields, document, terms };
     },
     requirementIds: ({ publisher } = {}) =>
@@ -72,7 +72,7 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
         const made = tables.named('OfferMade', subject).filter(({ args }) => owner === undefined || args.owner === owner);
         return made.map(({ args }) => args.offerId);
       }),
-    recordHash: asking(async (datasetId) => records('recordHash', [datasetId], await stateTag())),
+    recordHash: withChainErrors(async (datasetId) => records('recordHash', [datasetId], await stateTag())),
     postedDeliveries: (offerId) => index.read((tables) => tables.named('DeliveryPosted', offerId).map(({ args }) => args.delivery)),
     credit: (account) => index.remembered(account, 'credit', () => creditOf(account)),
     timeSeconds: () => index.timeSeconds(),

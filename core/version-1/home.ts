@@ -17,12 +17,12 @@ import { firstProxies } from '../sharing/network-proxies.ts';
 import type { Outbox } from '../sharing/outbox.ts';
 import type { PkgPort, Proxies, TransferOptions } from '../sharing/service-ports.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
-import type { DatasetPlace, FirstWorker } from './dataset-work.ts';
+import type { DatasetRef, FirstWorker } from './dataset-work.ts';
 import { createEthersMarket } from './ethers-market.ts';
 import type { MarketReader } from './market.ts';
 
-/** The parts of an open home that the code for version 1 uses. `Participant` implements this interface. */
-export interface OpenHome {
+/** The parts of an open home that the code for version 1 uses. `OpenHome` implements this interface. */
+export interface HomeAccess {
   /** Folder of the home. */
   readonly home: string;
   readonly documents: Documents;
@@ -43,15 +43,15 @@ export interface OpenHome {
   readonly records: RecordReader['records'];
 }
 
-export interface FirstHome extends OpenHome {
+export interface FirstHome extends HomeAccess {
   readonly market: MarketReader;
   readonly files: () => Promise<FirstWorker>;
   /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
-  readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
+  readonly description: (dataset: DatasetRef) => Promise<DatasetDocument | undefined>;
 }
 
 /** Adds the market and the files of version 1 to an open home. */
-export function firstHome(open: OpenHome, openFiles: () => Promise<FirstWorker>): FirstHome {
+export function firstHome(open: HomeAccess, openFiles: () => Promise<FirstWorker>): FirstHome {
   const { home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer } =
     open;
   const descriptions = new Map<string, DatasetDocument>();
@@ -77,15 +77,15 @@ export function firstHome(open: OpenHome, openFiles: () => Promise<FirstWorker>)
     records: (prefix, schema) => open.records(prefix, schema),
     market: createEthersMarket(index),
     files: openFiles,
-    async description(place) {
-      const known = descriptions.get(JSON.stringify(place)) ?? (await (await openFiles()).description(place));
-      if (known !== undefined) descriptions.set(JSON.stringify(place), known);
+    async description(dataset) {
+      const known = descriptions.get(JSON.stringify(dataset)) ?? (await (await openFiles()).description(dataset));
+      if (known !== undefined) descriptions.set(JSON.stringify(dataset), known);
       return known;
     },
   };
 }
 
-export function isOwn({ pseudonyms }: OpenHome, address: Hex): boolean {
+export function isOwn({ pseudonyms }: HomeAccess, address: Hex): boolean {
   return pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 

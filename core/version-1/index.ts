@@ -11,13 +11,13 @@ import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { noContract } from '../sharing/chain.ts';
 import type { FirstWorker } from './dataset-work.ts';
-import type { OpenHome } from './home.ts';
+import type { HomeAccess } from './home.ts';
 import type { Version1 } from './version-1.ts';
 
 export type { FirstWorker, Version1 };
 
 /** Opens the version 1 part of a home. Returns undefined if the network never had version 1. */
-export async function openVersion1(home: OpenHome, openFiles: () => Promise<FirstWorker>): Promise<Version1 | undefined> {
+export async function openVersion1(home: HomeAccess, openFiles: () => Promise<FirstWorker>): Promise<Version1 | undefined> {
   if (home.network.contracts.sharingMarket === noContract) return undefined;
   return (await import('./version-1.ts')).version1Of(home, openFiles);
 }

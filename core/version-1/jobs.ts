@@ -23,13 +23,13 @@ export interface Decided {
   readonly confirm: boolean;
 }
 
-export interface Named {
+export interface OfferOrRequestId {
   readonly offerId?: string | undefined;
   readonly requestId?: string | undefined;
 }
 
 /** Returns whether an offer or a request belongs to the legacy protocol (version 1). Before the network's upgrade, all do. */
-export async function owns(home: FirstHome, { offerId, requestId }: Named): Promise<boolean> {
+export async function owns(home: FirstHome, { offerId, requestId }: OfferOrRequestId): Promise<boolean> {
   if (home.network.markets.length === 0) return true;
   if (offerId === undefined) return requestId !== undefined && hasDocument(home.documents, requirementDocument(requestId));
   const has = (family: DocumentFamily) => hasDocument(home.documents, family(offerId));

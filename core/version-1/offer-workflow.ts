@@ -32,7 +32,7 @@ import type { Outbox } from '../sharing/outbox.ts';
 import { proxyShareLabel } from '../sharing/proxy-messages.ts';
 import { failureToReport, type Proxies, type ProxyPort, resultsOf } from '../sharing/service-ports.ts';
 import { grantTypes, signTypedData } from '../sharing/typed-data.ts';
-import { bring, type Machine } from '../sharing/workflow.ts';
+import { type Machine, submitOrAcceptDone } from '../sharing/workflow.ts';
 import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './market.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -214,7 +214,7 @@ async function recordGrant(ports: OfferPorts, work: OfferIn<'grant-made'>): Prom
   const { offerId, liveUntil } = work;
   const grant = { offerId, grantHash: work.grantHash, threshold: network.threshold, proxies: network.proxies.length, liveUntil };
   const signature = signTypedData(account, domain, grantTypes, grant);
-  await bring(
+  await submitOrAcceptDone(
     async () => (await offerOnChain(ports, work)).state !== 'accepted',
     () =>
       send(ports, work, { method: 'grant', arguments: [offerId, grant.grantHash, grant.threshold, grant.proxies, liveUntil, signature] }),

@@ -8,11 +8,11 @@ import { say } from '../base/sentence.ts';
 import { datasetDocument, type ReadyDataset } from '../sharing/dataset-record.ts';
 import { supervision, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
+import { type FirstHome, type HomeAccess, withFirstProxies } from './home.ts';
 import { type OfferWork, offerDocument, offerMachine } from './offer-workflow.ts';
 
 /** Returns the home's offers. */
-export function offers(home: OpenHome): Promise<OfferWork[]> {
+export function offers(home: HomeAccess): Promise<OfferWork[]> {
   return home.records(offerDocument);
 }
 

@@ -13,7 +13,7 @@ import { columnLength, dataViewOf, readStored, storedBytes } from './canonical-c
 import { STORED_MIN, STORED_MISSING, TAGS_MAX } from './constants.ts';
 import { type DatasetDescription, descriptionMembers, hexOf } from './description.ts';
 import { type ColumnStatistics, StatisticsCounter, timeOrderProblem } from './row-encoder.ts';
-import { keywordHash, type PromisedColumn, promisedColumns } from './schema.ts';
+import { type CommittedColumn, committedColumns, keywordHash } from './schema.ts';
 
 export const PAYLOAD_VERSION = 1;
 export const MANIFEST_BYTES_MAX = 1024 * 1024;
@@ -43,7 +43,7 @@ const keywords = z
 export const manifestShape = z.strictObject({ ...descriptionMembers, seed: hexOf(32), keywords });
 
 export function contentLength(manifest: PayloadManifest): number {
-  return promisedColumns(manifest.schema).reduce(
+  return committedColumns(manifest.schema).reduce(
     (length, column) => length + columnLength(column.width, manifest.rows),
     manifest.file.size,
   );
@@ -89,7 +89,7 @@ export async function readPayload(bytes: AsyncIterable<Uint8Array>, length: numb
     const manifest = await readManifest(source, length);
     await sink.begin(manifest);
     const statistics: ColumnStatistics[] = [];
-    for (const [position, column] of promisedColumns(manifest.schema).entries())
+    for (const [position, column] of committedColumns(manifest.schema).entries())
       statistics.push(await readColumn(source, position, column, manifest.rows, sink));
     for (let left = manifest.file.size; left > 0; ) {
       const chunk = await source.atMost(Math.min(left, FILE_CHUNK_BYTES));
@@ -150,7 +150,7 @@ function parseManifest(bytes: Uint8Array): PayloadManifest {
 async function readColumn(
   source: ByteSource,
   position: number,
-  column: PromisedColumn,
+  column: CommittedColumn,
   rows: number,
   sink: PayloadSink,
 ): Promise<ColumnStatistics> {

@@ -18,15 +18,15 @@ import { knownRequirement } from './requirements-seen.ts';
 /** Lists the profile's requirements and drafts, latest deadline first. */
 export async function ownRequirements(home: FirstHome): Promise<RequirementView[]> {
   const works = (await requirements(home)).toSorted((left, right) => right.terms.deadline - left.terms.deadline);
-  return Promise.all(works.map((work) => viewOfOwn(home, work)));
+  return Promise.all(works.map((work) => describeOwnRequirement(home, work)));
 }
 
 /** Returns a requirement of any member, or undefined if version 1 does not know it. */
 export async function requirementGet(home: FirstHome, requestId: Hex): Promise<RequirementView | undefined> {
   const work = await ownWork(home, requestId);
-  if (work !== undefined) return viewOfOwn(home, work);
+  if (work !== undefined) return describeOwnRequirement(home, work);
   const requirement = await knownRequirement(home, requestId);
-  return requirement && viewOfPublished(home, requirement);
+  return requirement && describePublishedRequirement(home, requirement);
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_NOT_A_DRAFT` */
@@ -48,12 +48,12 @@ function ownWork({ documents }: FirstHome, requestId: Hex): Promise<RequirementW
   return documents.load(requirementDocument(requestId));
 }
 
-async function viewOfOwn(home: FirstHome, work: RequirementWork): Promise<RequirementView> {
+async function describeOwnRequirement(home: FirstHome, work: RequirementWork): Promise<RequirementView> {
   const { requestId } = work;
   const { price, bond, deadline } = work.terms;
   if (work.state === 'published') {
     const held = await whileOnline(() => home.market.requirement(requestId), null);
-    if (held !== null) return { ...(await viewOfPublished(home, held)), publishedInBlock: work.publishedInBlock };
+    if (held !== null) return { ...(await describePublishedRequirement(home, held)), publishedInBlock: work.publishedInBlock };
   }
   return {
     requestId,
@@ -71,7 +71,7 @@ async function viewOfOwn(home: FirstHome, work: RequirementWork): Promise<Requir
   };
 }
 
-async function viewOfPublished(home: FirstHome, requirement: MarketRequirement): Promise<RequirementView> {
+async function describePublishedRequirement(home: FirstHome, requirement: MarketRequirement): Promise<RequirementView> {
   const { requestId, state, publisher, document, terms, escrow, requirementHash } = requirement;
   const [published] = await whileOnline(() => home.index.read((tables) => tables.named('RequirementPublished', requestId)), []);
   return {

@@ -73,9 +73,9 @@ export function requirementFields(document: RequirementDocument): RequirementFie
  * Parses the JSON text of a published requirement, and checks it against the `fields` that the contract stores.
  * Returns null if the text is invalid, or if converting the text does not give exactly those fields.
  */
-export function readRequirementWords(words: string, fields: RequirementFields): RequirementDocument | null {
+export function readRequirementJson(json: string, fields: RequirementFields): RequirementDocument | null {
   try {
-    const document = parseRequirementDocument(JSON.parse(words));
+    const document = parseRequirementDocument(JSON.parse(json));
     const stated = encodeRequirementFields(requirementFields(document));
     return JSON.stringify(stated) === JSON.stringify(encodeRequirementFields(fields)) ? document : null;
   } catch {

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { KEYWORD_LENGTH_MAX } from '../dataset/keywords.ts';
 import { KEYWORDS_MAX, SCALE_MAX, SLOTS_MAX } from './constants.ts';
 import { fixedByType, NAME_LENGTH_MAX } from './labels.ts';
-import type { PromisedColumn } from './schema.ts';
+import type { CommittedColumn } from './schema.ts';
 
 /** Maximum characters of a requested category. */
 export const CATEGORY_LENGTH_MAX = 1024;
@@ -53,7 +53,7 @@ export type RequirementDocument = z.infer<ReturnType<typeof requirementShape>>;
 export type RequirementColumn = RequirementDocument['columns'][number];
 
 /** Returns the name, unit, type, scale and width that a dataset's column needs in order to match the requested column `asked`. */
-export function columnAskedFor(asked: RequirementColumn, width: RequirementDocument['width']): Omit<PromisedColumn, 'source'> {
+export function columnAskedFor(asked: RequirementColumn, width: RequirementDocument['width']): Omit<CommittedColumn, 'source'> {
   return asked.type === 'number'
     ? { name: asked.name, unit: asked.unit, type: 'number', scale: asked.scale, width }
     : { name: asked.name, ...fixedByType.category, width };

@@ -8,7 +8,7 @@ import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.
 import { type CellProblem, type CellReading, encodeCell } from './cell.ts';
 import { STORED_MIN, TIME_DELTA_BITS } from './constants.ts';
 import { normalizeLabel } from './labels.ts';
-import { type PromisedColumn, promisedColumns, type Schema } from './schema.ts';
+import { type CommittedColumn, committedColumns, type Schema } from './schema.ts';
 
 /** Maximum distinct values in a category column. */
 export const CATEGORIES_MAX = 65_536;
@@ -23,7 +23,7 @@ export type RowProblem = CellProblem | 'time-not-increasing' | 'time-gap' | 'too
 /** The cell that caused a row to be refused. If a row has several invalid cells, this is the first of them. */
 export interface RowRefusal {
   readonly problem: RowProblem;
-  readonly column: PromisedColumn;
+  readonly column: CommittedColumn;
   readonly text: string;
 }
 
@@ -89,7 +89,7 @@ class CategoryRegister {
 
 /** Encodes the rows of one file, in order. */
 export class RowEncoder {
-  readonly columns: readonly PromisedColumn[];
+  readonly columns: readonly CommittedColumn[];
   readonly statistics: readonly StatisticsCounter[];
   readonly #rounding: { rounded: number; largestError: Decimal }[];
   readonly #reading: CellReading;
@@ -97,7 +97,7 @@ export class RowEncoder {
   #time: bigint | null = null;
 
   constructor(schema: Schema, reading: CellReading) {
-    this.columns = promisedColumns(schema);
+    this.columns = committedColumns(schema);
     this.statistics = this.columns.map(() => new StatisticsCounter());
     this.#rounding = this.columns.map(() => ({ rounded: 0, largestError: DECIMAL_ZERO }));
     this.#reading = reading;
@@ -125,7 +125,7 @@ export class RowEncoder {
     return row;
   }
 
-  #encodeCategory(position: number, column: PromisedColumn, text: string): bigint | RowProblem {
+  #encodeCategory(position: number, column: CommittedColumn, text: string): bigint | RowProblem {
     const register = this.#categories[position] as CategoryRegister;
     const known = register.find(text);
     if (known !== undefined) return known;
@@ -133,7 +133,7 @@ export class RowEncoder {
     return verdict.ok ? (register.add(text, verdict.stored) ?? verdict.stored) : verdict.problem;
   }
 
-  #encodeValue(position: number, column: PromisedColumn, text: string): bigint | RowProblem {
+  #encodeValue(position: number, column: CommittedColumn, text: string): bigint | RowProblem {
     const verdict = encodeCell(column, text, this.#reading);
     if (!verdict.ok) return verdict.problem;
     if (verdict.error.digits !== 0n) this.#addRounding(position, verdict.error);

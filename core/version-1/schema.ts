@@ -20,7 +20,7 @@ export const FILE_COLUMNS_MAX = 1024;
 export type ColumnWidth = 16 | 32 | 64;
 
 /** A committed column, which means that all its cells are hashed into the dataset's root. */
-export interface PromisedColumn {
+export interface CommittedColumn {
   /** Zero-based position in the original file. */
   readonly source: number;
   /** The name that is hashed into the commitment. The time column is always called `time`. */
@@ -41,7 +41,7 @@ export interface TextColumn {
 }
 
 /** Any column of the original file. */
-export type Column = PromisedColumn | TextColumn;
+export type Column = CommittedColumn | TextColumn;
 
 /** The columns of a dataset in the order of the file. */
 export interface Schema {
@@ -95,12 +95,12 @@ export const schemaShape = z.strictObject({ columns: z.array(columnSchema).min(1
 });
 
 function* schemaProblems(schema: Schema): Generator<Sentence> {
-  const promised = promisedColumns(schema);
-  if (promised.length === 0) yield say`there is no number, time or category column`;
-  if (promised.length > COLUMNS_MAX)
-    yield say`there are ${promised.length} number, time or category columns, but the limit is ${COLUMNS_MAX}`;
+  const committed = committedColumns(schema);
+  if (committed.length === 0) yield say`there is no number, time or category column`;
+  if (committed.length > COLUMNS_MAX)
+    yield say`there are ${committed.length} number, time or category columns, but the limit is ${COLUMNS_MAX}`;
   const identities = new Set<string>();
-  for (const column of promised) {
+  for (const column of committed) {
     const identity = columnIdentity(column);
     if (identities.has(identity)) yield say`two columns are called "${column.name}" with the same unit, type, scale and width`;
     identities.add(identity);
@@ -118,10 +118,10 @@ export function parseSchema(schema: unknown): Schema {
   const result = schemaShape.safeParse(schema);
   if (result.success) return result.data;
   const [issue] = result.error.issues;
-  const place = issue === undefined || issue.path.length === 0 ? '' : ` (${issue.path.join('.')})`;
+  const location = issue === undefined || issue.path.length === 0 ? '' : ` (${issue.path.join('.')})`;
   const rule = issue?.code === 'custom' ? (issue.params?.problem as Sentence | undefined) : undefined;
   throw new AppError('DATASET_SCHEMA_INVALID', {
-    what: say`The choice of columns cannot be used: ${rule ?? verbatim(issue?.message ?? 'it is malformed')}${place}.`,
+    what: say`The choice of columns cannot be used: ${rule ?? verbatim(issue?.message ?? 'it is malformed')}${location}.`,
     consequence: 'Nothing was imported.',
     remedy: say`Choose 1 to ${COLUMNS_MAX} columns with different names; a time column is called "time".`,
   });
@@ -131,12 +131,12 @@ export function parseSchema(schema: unknown): Schema {
  * Returns the committed columns, which are all columns except the text columns.
  * A column's index in the result is its position in the commitment.
  */
-export function promisedColumns(schema: Schema): readonly PromisedColumn[] {
+export function committedColumns(schema: Schema): readonly CommittedColumn[] {
   return schema.columns.filter((column) => column.type !== 'text');
 }
 
 /** Returns the hash that identifies a column in requirements and proofs (`colHash`). */
-export function columnHash(column: Omit<PromisedColumn, 'source'>): bigint {
+export function columnHash(column: Omit<CommittedColumn, 'source'>): bigint {
   const encoding = new Encoder().text(column.name).text(column.unit).text(column.type).uint(column.width, 1).uint(column.scale, 1).finish();
   return fieldHash('vouchsafe:column:1', encoding);
 }

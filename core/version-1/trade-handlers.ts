@@ -12,7 +12,7 @@ import type { FirstHome } from './home.ts';
 import type { Decided, TradeJob } from './jobs.ts';
 import { offerNamed } from './offers.ts';
 import { discardDraft } from './request-views.ts';
-import { reclaimEscrow, trade } from './trade-steps.ts';
+import { performTradeStep, reclaimEscrow } from './trade-steps.ts';
 import { receivedCheck, requirementOffers, tradeView } from './trade-views.ts';
 
 /** The services that the member's program gives a handler for one call of an operation. */
@@ -25,7 +25,7 @@ export interface FirstCall {
   withBlockingError(view: OfferView): OfferView;
 }
 
-type Subject =
+type TradeOperation =
   | 'requirement.discard'
   | 'requirement.offers'
   | 'requirement.reclaim'
@@ -38,14 +38,14 @@ type Subject =
   | 'received.check'
   | 'received.save';
 
-export type TradeHandlers = { readonly [Name in Subject]: (request: RequestOf<Name>, call: FirstCall) => Promise<ResponseOf<Name>> };
+export type TradeHandlers = { readonly [Name in TradeOperation]: (request: RequestOf<Name>, call: FirstCall) => Promise<ResponseOf<Name>> };
 
 export function tradeHandlers(home: FirstHome): TradeHandlers {
   /**
    * Creates a handler that advances a purchase, and stops before any step that `decided` does not allow.
    * Unlike in version 2, accepting an offer does not also confirm the purchase.
    */
-  const buying =
+  const purchaseHandler =
     (decided: Partial<Decided>): TradeHandlers['purchase.fetch'] =>
     async ({ offerId }, call) => {
       await beginPurchase(home, BigInt(offerId));
@@ -64,11 +64,11 @@ export function tradeHandlers(home: FirstHome): TradeHandlers {
       await call.attend({ kind: 'offer', id: offerId });
       return call.withBlockingError((await tradeView(home, offerId)) as OfferView);
     },
-    'offer.step': async ({ offerId, step }) => ({ blockNumber: (await trade(home, step, offerId)).blockNumber }),
-    'purchase.fetch': buying({}),
-    'purchase.accept': buying({ accept: true }),
-    'purchase.receive': buying({}),
-    'purchase.confirm': buying({ confirm: true }),
+    'offer.step': async ({ offerId, step }) => ({ blockNumber: (await performTradeStep(home, step, offerId)).blockNumber }),
+    'purchase.fetch': purchaseHandler({}),
+    'purchase.accept': purchaseHandler({ accept: true }),
+    'purchase.receive': purchaseHandler({}),
+    'purchase.confirm': purchaseHandler({ confirm: true }),
     'received.check': ({ offerId }, call) => receivedCheck(home, offerId, transferOf(home, call.watch('check'))),
     'received.save': async ({ offerId, path, keepsExisting }, call) => {
       const save = (target: string) => saveReceivedFile(home, offerId, target, call.watch('copy'));

@@ -18,7 +18,7 @@ import { deliveryToPost } from './offer-workflow.ts';
 import { offeredDataset, offerNamed } from './offers.ts';
 
 /** Performs the step and waits until it is final. The contract refuses a step in the wrong state or from the wrong party. */
-export async function trade(home: FirstHome, step: TradeStep, offerId: string): Promise<FinalTransaction> {
+export async function performTradeStep(home: FirstHome, step: TradeStep, offerId: string): Promise<FinalTransaction> {
   const { market, outbox } = home;
   const offer = await market.marketOffer(BigInt(offerId));
   if (offer === null)
@@ -27,7 +27,7 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
       consequence: 'Nothing was sent.',
       remedy: 'List the offers and use the id that is shown.',
     });
-  const account = home.keysOf(sideOf(home, offer, step)).account;
+  const account = home.keysOf(pseudonymIndexFor(home, offer, step)).account;
   const called: MethodCall<'sharingMarket'> =
     step === 'post' ? { method: step, arguments: [offerId, await ownDelivery(home, offerId)] } : { method: step, arguments: [offerId] };
   const value = step === 'notDelivered' ? ((await market.requirement(offer.requestId))?.terms.bond ?? 0n) : 0n;
@@ -41,7 +41,7 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
   }
 }
 
-const stateWords: Readonly<Record<MarketOffer['state'], Sentence>> = {
+const stateLabels: Readonly<Record<MarketOffer['state'], Sentence>> = {
   none: say`none`,
   proving: say`proving`,
   verified: say`verified`,
@@ -67,7 +67,7 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
     {
       what: early
         ? say`The other side still has time until ${due}.`
-        : say`The offer is ${stateWords[offer.state]}, so "${step}" is not possible.`,
+        : say`The offer is ${stateLabels[offer.state]}, so "${step}" is not possible.`,
       consequence: 'Nothing was sent. The offer and your money are unchanged.',
       remedy: early ? 'Repeat the step after that time.' : 'See the history and the next step with: vouchsafe activity OFFER.',
     },
@@ -120,7 +120,7 @@ export function possibleSteps(
 }
 
 /** Returns the index of the home's pseudonym that may take this step. */
-function sideOf({ pseudonyms }: FirstHome, offer: MarketOffer, step: TradeStep): number {
+function pseudonymIndexFor({ pseudonyms }: FirstHome, offer: MarketOffer, step: TradeStep): number {
   const own = pseudonyms.find(({ address }) => address === offer[sideOfStep(step)]);
   if (own === undefined) throw notYours(say`offer`);
   return own.index;

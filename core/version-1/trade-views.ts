@@ -37,7 +37,7 @@ export async function offerList(home: FirstHome): Promise<OfferView[]> {
     for (const { requestId } of await requirements(home))
       for (const offerId of await home.market.offerIds({ requestId })) ids.add(String(offerId));
   }, undefined);
-  return (await viewsOf(home, ids)).sort((left, right) => rank(left) - rank(right));
+  return (await describeTrades(home, ids)).sort((left, right) => rank(left) - rank(right));
 }
 
 function rank({ waitsFor }: OfferView): number {
@@ -47,7 +47,7 @@ function rank({ waitsFor }: OfferView): number {
 /** Lists the offers for a requirement. */
 export async function requirementOffers(home: FirstHome, requestId: Hex): Promise<OfferView[]> {
   const ids = await home.market.offerIds({ requestId });
-  return viewsOf(home, ids.map(String));
+  return describeTrades(home, ids.map(String));
 }
 
 /** Lists received data, newest first. */
@@ -131,7 +131,7 @@ function hasData({ home }: FirstHome, work: PurchaseWork | undefined): boolean {
 }
 
 /** Returns the views of the given trades. Skips trades in which this profile is neither the owner nor the buyer. */
-async function viewsOf(home: FirstHome, offerIds: Iterable<string>): Promise<OfferView[]> {
+async function describeTrades(home: FirstHome, offerIds: Iterable<string>): Promise<OfferView[]> {
   const views = await Promise.all([...offerIds].map((offerId) => tradeView(home, offerId)));
   return views.filter((view) => view !== undefined);
 }
@@ -161,8 +161,8 @@ export async function tradeView(home: FirstHome, offerId: string): Promise<Offer
     chainState: offer?.state ?? 'none',
     waitsFor: waitsFor(side, offer, purchase, work),
     dueAt: offer === null || chainOutcomeOf(offer.state) !== undefined ? null : secondsView(offer.dueAt),
-    owner: offer?.owner ?? dataset?.owner ?? nobody,
-    consumer: offer?.consumer ?? requirement?.publisher ?? nobody,
+    owner: offer?.owner ?? dataset?.owner ?? zeroAddress,
+    consumer: offer?.consumer ?? requirement?.publisher ?? zeroAddress,
     ...amountsOf(offer, requirement, work),
     words: requirement?.document ? requirementOfDocument(requirement.document) : null,
     answer: null,
@@ -173,7 +173,7 @@ export async function tradeView(home: FirstHome, offerId: string): Promise<Offer
   };
 }
 
-const nobody: Hex = `0x${'00'.repeat(20)}`;
+const zeroAddress: Hex = `0x${'00'.repeat(20)}`;
 
 function isSide(home: FirstHome, offer: MarketOffer | null): boolean {
   return offer !== null && (isOwn(home, offer.owner) || isOwn(home, offer.consumer));

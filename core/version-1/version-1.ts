@@ -10,8 +10,8 @@ import type { Watch } from '../sharing/watch.ts';
 import { fileView } from './column-view.ts';
 import { type CommandHandlers, commandHandlers } from './command-handlers.ts';
 import type { FirstWorker } from './dataset-work.ts';
-import { firstHome, type OpenHome } from './home.ts';
-import { advanceTrade, type Decided, listed, type Named, owns, type TradeJob, underWay } from './jobs.ts';
+import { firstHome, type HomeAccess } from './home.ts';
+import { advanceTrade, type Decided, listed, type OfferOrRequestId, owns, type TradeJob, underWay } from './jobs.ts';
 import { offers } from './offers.ts';
 import { ownRequirements, requirementGet } from './request-views.ts';
 import { type Restorer, restorer } from './restore.ts';
@@ -21,7 +21,7 @@ import { offerList, paymentList, receivedList, tradeView } from './trade-views.t
 /** The version 1 part of an open home. A trade that began before the network's upgrade stays on version 1. */
 export interface Version1 {
   /** Says whether an offer or a request belongs to version 1. Before the upgrade, all do. */
-  owns(named: Named): Promise<boolean>;
+  owns(named: OfferOrRequestId): Promise<boolean>;
   /** Lists the trades in which money is locked. */
   underWay(): Promise<TradeJob[]>;
   /** Advances a trade as far as possible. `waits` means that the other party must act. */
@@ -51,7 +51,7 @@ interface Views {
   dataset(datasetId: Hex): Promise<{ readonly file: ReturnType<typeof fileView> | undefined; readonly offers: number }>;
 }
 
-export function version1Of(open: OpenHome, openFiles: () => Promise<FirstWorker>): Version1 {
+export function version1Of(open: HomeAccess, openFiles: () => Promise<FirstWorker>): Version1 {
   const home = firstHome(open, openFiles);
   return {
     owns: (named) => owns(home, named),

@@ -40,14 +40,14 @@ import { networkOf, readChosenText } from './networks/network-files.ts';
 import { Networks } from './networks/networks.ts';
 import { runningNodes } from './networks/node-services.ts';
 import { watchNetworks } from './networks/unattended.ts';
-import { type UserPlaces, userPlaces } from './places.ts';
+import { type UserFolders, userFolders } from './places.ts';
 import { Copies } from './profiles/copies.ts';
 import { Delegates } from './profiles/delegates.ts';
 import { Profiles } from './profiles/profiles.ts';
 import { forgetUnfinishedSample } from './profiles/sample.ts';
 import { sampleMarket } from './profiles/sample-market.ts';
 import { Collecting } from './services/running-work.ts';
-import { eventsOfServices } from './services/service-events.ts';
+import { createEventDispatcher } from './services/service-events.ts';
 import { utilityProcesses } from './services/service-forks.ts';
 import { ServiceLogs } from './services/service-logs.ts';
 import { askOnce } from './services/short-lived-service.ts';
@@ -71,8 +71,8 @@ export interface RunningApp {
 /** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = openParts(frame);
-  const { window, words, installation, lock, log, services, show, collecting } = parts;
-  const quit = () => void runningIn(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), words));
+  const { window, translate, installation, lock, log, services, show, collecting } = parts;
+  const quit = () => void listRunningWork(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), translate));
   const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
@@ -81,7 +81,7 @@ export function startApp(frame: WindowFrame): RunningApp {
     lock: lockNow,
   }).watch(powerMonitor);
   const updateMenu = setMenu({
-    words,
+    translate,
     command: (command) => {
       window.show();
       window.notify('app.command', { command });
@@ -98,7 +98,7 @@ export function startApp(frame: WindowFrame): RunningApp {
     quit,
   });
   parts.tray.update = showTray({
-    words,
+    translate,
     isUnlocked: () => lock.state === 'unlocked',
     collecting: () => collecting.view,
     open: () => window.show(),
@@ -111,21 +111,21 @@ export function startApp(frame: WindowFrame): RunningApp {
   clearInterruptedWork(parts);
   continueUnattended(parts);
   const notices = {
-    words,
+    translate,
     isWanted: () => installation.state.settings.notifications,
     open: (_: unknown, about: AboutView) => show(about, null),
   };
   watchNetworks({ ...parts, notify: (notice) => showNotice(notices, null, notice) });
 
   return {
-    calls: callsOf(parts, updateMenu),
-    followLink: (link) => void follow(parts, link).catch((error: unknown) => showWarning(viewOfError(error), words)),
+    calls: createWindowCalls(parts, updateMenu),
+    followLink: (link) => void followLinkOrFile(parts, link).catch((error: unknown) => showWarning(viewOfError(error), translate)),
     showWindow: () => window.show(),
   };
 }
 
 /** Opens a `vouchsafe:` link, or the invitation at a path. The window asks the user before anything happens. */
-async function follow({ window, links, invitations }: Parts, link: string): Promise<void> {
+async function followLinkOrFile({ window, links, invitations }: Parts, link: string): Promise<void> {
   const target = isAbsolute(link) ? null : readLink(link, []);
   window.show();
   if (target === null) await invitations.open(link);
@@ -135,11 +135,11 @@ async function follow({ window, links, invitations }: Parts, link: string): Prom
 
 function openParts(frame: WindowFrame) {
   const userData = app.getPath('userData');
-  const places = userPlaces(userData);
+  const places = userFolders(userData);
   const { store, unreadable } = openInstallationFile(userData);
   const language = () => chosenLanguage(installation.state.settings.language, app.getPreferredSystemLanguages());
-  const words = (message: LocalizedText) => inLanguage(message, language());
-  const window = new MainWindow(frame, userData, words);
+  const translate = (message: LocalizedText) => inLanguage(message, language());
+  const window = new MainWindow(frame, userData, translate);
   const tray = { update: (): void => undefined };
   const changed = () => {
     window.notify('app.changed', {});
@@ -168,7 +168,7 @@ function openParts(frame: WindowFrame) {
     services,
     power: powerSaveBlocker,
     onFailing: (profile) =>
-      showNotice({ words, isWanted: () => installation.state.settings.notifications, open: openNotice }, profile, {
+      showNotice({ translate, isWanted: () => installation.state.settings.notifications, open: openNotice }, profile, {
         about: { kind: 'membership', id: profile, side: 'owner' },
         title: say`Sources, feeds or subscriptions have stopped`,
         body: say`Their background service has failed. Open Vouchsafe to start it again.`,
@@ -178,12 +178,12 @@ function openParts(frame: WindowFrame) {
     dispatch(service, event, value);
     invitations.hear(service, value);
   };
-  const dispatch = eventsOfServices({
+  const dispatch = createEventDispatcher({
     installation,
     services,
     tasks,
     window,
-    words,
+    translate,
     openNotice,
     onCollecting: (profile, report) => {
       collecting.note(profile, report);
@@ -225,7 +225,7 @@ function openParts(frame: WindowFrame) {
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
   const validators = new JoinedValidators({ services, installation, places, serviceKey, onEvent, networks, networkText });
-  const warn = (error: unknown) => showWarning(viewOfError(error), words);
+  const warn = (error: unknown) => showWarning(viewOfError(error), translate);
   const stopDelegate = (profile: string) => delegates.stop(profile);
   const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log, warn, stopDelegate });
   const beforeReplacing = (profile: string) => copies.deleteAll(profile);
@@ -240,7 +240,7 @@ function openParts(frame: WindowFrame) {
   const backups = new Backups({ services, installation, networks, profiles, delegates, copies, places, key, ask, askWhereToSave, log });
   return {
     window,
-    words,
+    translate,
     tray,
     show,
     installation,
@@ -270,7 +270,7 @@ function openParts(frame: WindowFrame) {
 type Parts = ReturnType<typeof openParts>;
 
 /** Routes the window's calls to the main process or to a service. */
-function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
+function createWindowCalls(parts: Parts, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const handlers = mainHandlers({ ...parts, languageChanged });
   assert(unhandled(handlers).length === 0, 'main must have a handler for each of its channels');
@@ -307,7 +307,7 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
 }
 
 /** Creates the logs, the task list, and the supervisor that manages the service processes. */
-function openServices(window: MainWindow, places: UserPlaces, changed: () => void) {
+function openServices(window: MainWindow, places: UserFolders, changed: () => void) {
   const logs = new ServiceLogs();
   const handlers = { ...utilityProcesses.handlers, runningNodes: () => runningNodes(services, places) };
   const services: Services = new Services({ ...utilityProcesses, handlers }, logs, () => {
@@ -382,7 +382,7 @@ function continueUnattended({ lock, networks, validators, delegates, installatio
 }
 
 /** Collects what would stop if the app quit now, for the dialog that asks the user to confirm. */
-async function runningIn({ networks, services, collecting, lock }: Parts): Promise<Running> {
+async function listRunningWork({ networks, services, collecting, lock }: Parts): Promise<Running> {
   const isShared = async (id: string) => {
     const { nodes, authorities } = (await networkOf(await networks.networkFile(id))).network;
     return (nodes?.length ?? 0) > 1 || (authorities?.members.length ?? 0) > 1;
@@ -417,14 +417,14 @@ function clearInterruptedWork({ installation, places, backups, log, setAside }: 
 let isWarningOpen = false;
 
 /** Shows an error in a message box, unless such a box is already open. */
-function showWarning({ code, what, consequence, remedy }: ErrorView, words: (message: LocalizedText) => string): void {
+function showWarning({ code, what, consequence, remedy }: ErrorView, translate: (message: LocalizedText) => string): void {
   if (isWarningOpen) return;
   isWarningOpen = true;
   const box = {
     type: 'warning',
     title: 'Vouchsafe',
-    message: words(what),
-    detail: `${words(consequence)} ${words(remedy)}\n\n${code}`,
+    message: translate(what),
+    detail: `${translate(consequence)} ${translate(remedy)}\n\n${code}`,
   } as const;
   void dialog.showMessageBox(box).finally(() => {
     isWarningOpen = false;

@@ -8,7 +8,7 @@ import { preventCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { isHeadless, runHeadless } from '../headless.ts';
 import type { RunningApp } from './app.ts';
 import { handleWindowCalls } from './calls/router.ts';
-import { invitationAmong, linkAmong, linkScheme, wordsWithoutLongLink } from './links/link-scheme.ts';
+import { argsWithoutLongLink, invitationAmong, linkAmong, linkScheme } from './links/link-scheme.ts';
 import { rendererFolder } from './places.ts';
 import { declareAppScheme, serveApp } from './windows/app-protocol.ts';
 import { applyContentRules, applySessionRules } from './windows/content-rules.ts';
@@ -22,14 +22,14 @@ export const running = started.promise;
 const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');
-const shortened = wordsWithoutLongLink(process.argv);
+const shortened = argsWithoutLongLink(process.argv);
 if (isHeadless(process.argv)) await runHeadless(process.argv);
-else if (shortened !== null) startAgain(shortened);
+else if (shortened !== null) relaunch(shortened);
 else if (app.requestSingleInstanceLock()) openWindows();
-else leave();
+else exitWithoutInstanceLock();
 
-function startAgain([, ...words]: readonly string[]): void {
-  app.relaunch({ args: [...words] });
+function relaunch([, ...args]: readonly string[]): void {
+  app.relaunch({ args: [...args] });
   app.exit(0);
 }
 
@@ -38,7 +38,7 @@ function startAgain([, ...words]: readonly string[]): void {
  * Usually another instance holds the lock, and that instance has received this instance's arguments.
  * Taking the lock also fails if the data folder is not writable. In that case the user sees an error.
  */
-function leave(): void {
+function exitWithoutInstanceLock(): void {
   app
     .whenReady()
     .then(async () => (await import('./installation/disk.ts')).requireWritable(app.getPath('userData')))

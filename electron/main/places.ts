@@ -24,7 +24,7 @@ export function serviceProgram(kind: ServiceKind | 'node-role' | 'unseal' | 'bac
 }
 
 /** Returns the paths inside Electron's `userData` folder. */
-export function userPlaces(userData: string) {
+export function userFolders(userData: string) {
   return {
     profiles: join(userData, 'profiles'),
     profile: (id: string) => join(userData, 'profiles', id),
@@ -36,4 +36,4 @@ export function userPlaces(userData: string) {
     sample: join(userData, 'sample'),
   };
 }
-export type UserPlaces = ReturnType<typeof userPlaces>;
+export type UserFolders = ReturnType<typeof userFolders>;

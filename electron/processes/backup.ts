@@ -14,7 +14,7 @@ import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveB
 import { setSchedule } from '../../core/services/backup/scheduled-backups.ts';
 import type { CallContext } from '../../core/services/hosting/link.ts';
 import { restoreHome } from '../../core/services/member/recovery/restore/restore.ts';
-import { serviceWords } from '../service-words.ts';
+import { serviceLabel } from '../service-words.ts';
 import { runService } from './service-process.ts';
 
 const path = z.string().min(1).max(4096);
@@ -37,7 +37,7 @@ function progressReporter({ onProgress }: CallContext) {
 }
 
 /** Prefixes the step's name with `work`, for example with `backup`. The window uses the prefixed name as a translation key. */
-function named(work: string, progress: Progress): Progress {
+function withStepPrefix(work: string, progress: Progress): Progress {
   return { ...progress, step: `${work}-${progress.step}` };
 }
 
@@ -46,7 +46,7 @@ runService(async (_, { main }) => ({
     save: async (value: unknown, context: CallContext) => {
       const { home, key, file, passphrase, delegate } = backupRequest.parse(value);
       const reportProgress = progressReporter(context);
-      const watch = { signal: context.signal, onProgress: (progress: Progress) => reportProgress(named('backup', progress)) };
+      const watch = { signal: context.signal, onProgress: (progress: Progress) => reportProgress(withStepPrefix('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
       // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
       // never overwrites a file, because the file could be another network's only backup.
@@ -74,13 +74,13 @@ runService(async (_, { main }) => ({
       const { home, network, key, file, passphrase, delegate } = restoreRequest.parse(value);
       const reportProgress = progressReporter(context);
       const kind = kindOfBackup(await readBackupManifest(file, passphrase));
-      if (kind !== 'person' && kind !== 'network') throw ofOneService(kind);
+      if (kind !== 'person' && kind !== 'network') throw singleServiceError(kind);
       const { createdAtMs } = await restoreBackup(
         file,
         passphrase,
         kind === 'network' ? network : home,
         { key },
-        { signal: context.signal, onProgress: (progress) => reportProgress(named('backup', progress)) },
+        { signal: context.signal, onProgress: (progress) => reportProgress(withStepPrefix('backup', progress)) },
       );
       if (kind === 'person') {
         await restoreDelegate(home, passphrase, delegate, context.signal);
@@ -92,11 +92,11 @@ runService(async (_, { main }) => ({
     rebuild: async (value: unknown, context: CallContext) => {
       const { home, key, artifactFolder } = homeRequest.parse(value);
       const reportProgress = progressReporter(context);
-      const { participant, report } = await restoreHome(
+      const { openHome, report } = await restoreHome(
         { home, lock: { key }, artifactFolder },
-        { inBackground: true, signal: context.signal, onProgress: (progress) => reportProgress(named('rebuild', progress)) },
+        { inBackground: true, signal: context.signal, onProgress: (progress) => reportProgress(withStepPrefix('rebuild', progress)) },
       );
-      await participant.close();
+      await openHome.close();
       return { missing: report.missing.map(({ what, why }) => `${what}. ${why}`.slice(0, 1000)) };
     },
   },
@@ -121,9 +121,9 @@ async function restoreDelegate(
   await rm(inner);
 }
 
-function ofOneService(kind: string): AppError {
+function singleServiceError(kind: string): AppError {
   return new AppError('BACKUP_OF_ONE_SERVICE', {
-    what: say`This backup holds a single service (${serviceWords(kind)}). The app restores only whole networks and profiles.`,
+    what: say`This backup holds a single service (${serviceLabel(kind)}). The app restores only whole networks and profiles.`,
     consequence: 'Nothing was restored, and the backup was not changed.',
     remedy: 'Restore it on the command line, with `vouchsafe backup restore`.',
   });

@@ -39,7 +39,7 @@ export function collectingReporter(host: MemberHost, { main, log }: Surroundings
       const entries = await program.call('health.list', {});
       // Counting the trades may have to wait for the network. So first report the state of the sources, with the previous trade counts.
       if (entries.length > 0) main.notify('collecting', { ...trades, ...reportOf(entries) });
-      trades = await tradesOf(program.call);
+      trades = await countTrades(program.call);
       main.notify('collecting', { ...trades, ...reportOf(entries) });
     } catch (error) {
       if (program.stopping.aborted) return;
@@ -61,7 +61,7 @@ export function collectingReporter(host: MemberHost, { main, log }: Surroundings
   };
 }
 
-async function tradesOf(call: Call): Promise<TradeCounts> {
+async function countTrades(call: Call): Promise<TradeCounts> {
   const { items: listings } = await call('listing.mine', {});
   const shares = await call('share.list', {});
   const { items: orders } = await call('order.list', { withoutData: true });

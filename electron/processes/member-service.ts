@@ -16,7 +16,7 @@ import type { Workers } from '../../core/services/member/home/world.ts';
 import { warnOfAuthority } from '../../core/services/member/membership/network/handlers.ts';
 import type { MemberProgram } from '../../core/services/member/program/program.ts';
 import { sealingTask } from '../../core/services/member/work/conversion-task.ts';
-import type { Member, MemberHost } from '../../core/services/member/work/member.ts';
+import type { MemberContext, MemberHost } from '../../core/services/member/work/member.ts';
 import { describeProgress } from '../../core/services/member/work/progress.ts';
 import { inLanguage } from '../language.ts';
 import type { Surroundings } from './service-process.ts';
@@ -28,11 +28,11 @@ export const homeConfig = z.strictObject({
 });
 
 /** Returns the options and callbacks that are needed to open a home and its program. */
-export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConfig>, { main, log }: Surroundings, workers?: Workers) {
+export function prepareHosting({ home, key, artifactFolder }: z.infer<typeof homeConfig>, { main, log }: Surroundings, workers?: Workers) {
   const host: MemberHost = { notify: (event, value) => main.notify(event, value), log, translate: inLanguage };
   onSlowService((notice) => log(english(notice)));
   routeToRunningNodes(main);
-  const warnings: Member['warnings'] = new Map();
+  const warnings: MemberContext['warnings'] = new Map();
   const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
   const place = {
     home,

@@ -10,7 +10,7 @@ import { viewOfError } from '../../core/services/hosting/link.ts';
 import { readServiceDescription, type ServiceName } from '../../core/services/hosting/service-description.ts';
 import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
-import { serviceWords } from '../service-words.ts';
+import { serviceLabel } from '../service-words.ts';
 import type { JoinedValidatorView } from '../views.ts';
 import { serviceLog } from './service-log.ts';
 import { runService, type StartedService, type Surroundings } from './service-process.ts';
@@ -56,7 +56,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, su
       const { service } = await readServiceDescription(home);
       if (service !== kind)
         throw new AppError('HOME_NOT_A_SERVICE', {
-          what: say`The folder ${home} is the home of a ${serviceWords(service)}, not of a ${serviceWords(kind)}.`,
+          what: say`The folder ${home} is the home of a ${serviceLabel(service)}, not of a ${serviceLabel(kind)}.`,
           consequence: 'Nothing was started and nothing was changed.',
           remedy: "The network's folder is damaged. Restore it from a backup, or create the network again.",
         });

@@ -5,11 +5,11 @@
  */
 import type { Handlers } from '../../core/services/hosting/link.ts';
 import { hasSeals, noteOutlets, outletList, reportOutlets } from '../../core/services/member/selling/shares/outlets.ts';
-import type { Member } from '../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../core/services/member/work/member.ts';
 
-export function outletHandlers(inHome: <Result>(work: (member: Member) => Promise<Result>) => Promise<Result>): Handlers {
+export function outletHandlers(inHome: <Result>(work: (member: MemberContext) => Promise<Result>) => Promise<Result>): Handlers {
   return {
-    hasSeals: () => inHome(async ({ participant }) => hasSeals(participant)),
+    hasSeals: () => inHome(async ({ openHome }) => hasSeals(openHome)),
     reportOutlets: () => inHome(reportOutlets),
     noteOutlets: async (outlets: unknown) => {
       await inHome((member) => noteOutlets(member, outletList.parse(outlets)));

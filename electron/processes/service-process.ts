@@ -8,7 +8,7 @@ import { enableNativeCurves } from '../../core/adapters/system/node-curves.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
-import { serviceWords } from '../service-words.ts';
+import { serviceLabel } from '../service-words.ts';
 
 /** A service's connections to the main process and to other services of the app. Those other services are called its peers. */
 export interface Surroundings {
@@ -101,7 +101,7 @@ function peerEnded(kind: string): AppError {
   return new AppError(
     'SERVICE_ENDED',
     {
-      what: say`A background service of Vouchsafe (${serviceWords(kind)}) has ended.`,
+      what: say`A background service of Vouchsafe (${serviceLabel(kind)}) has ended.`,
       consequence: 'This step was not finished. Your saved data is safe.',
       remedy: 'The service restarts automatically. Repeat the step.',
     },

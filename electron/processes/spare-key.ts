@@ -15,13 +15,13 @@ const homeAndKey = z.object({ home: z.string(), key: z.instanceof(Uint8Array) })
 /**
  * Wraps a service's `start` function to save the spare keys after each start. `subfolder` locates the home inside the configured folder.
  */
-export function withSpareKeys(start: Start, inner = ''): Start {
+export function withSpareKeys(start: Start, subfolder = ''): Start {
   return async (config, surroundings) => {
     const service = await start(config, surroundings);
     const { home, key } = homeAndKey.parse(config);
     try {
       // The home does not exist yet if this process is about to create a network. The process restarts afterwards, and saves the keys then.
-      if (await HomeStore.exists(join(home, inner))) await saveSpareKeys(join(home, inner), key);
+      if (await HomeStore.exists(join(home, subfolder))) await saveSpareKeys(join(home, subfolder), key);
     } catch (error) {
       if (!isAppError(error)) throw error;
       // Only log the failure, because a full disk must not prevent the user from opening the data.

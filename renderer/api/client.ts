@@ -177,19 +177,19 @@ const listeners = new Set<Listener>();
 
 /** Listens for events from the main process and invalidates the affected queries. Call it once per window. */
 export function connect(queries: QueryClient): void {
-  const again = (prefixes: readonly string[]) =>
+  const invalidate = (prefixes: readonly string[]) =>
     queries.invalidateQueries({ predicate: ({ queryKey: [channel] }) => prefixes.some((prefix) => String(channel).startsWith(prefix)) });
   bridge().listen((name, value) => {
     if (!Object.hasOwn(events, name)) return;
     const event = name as EventName;
     const parsed = events[event].safeParse(value);
     if (!parsed.success) return;
-    if (event === 'app.changed') void again(['app.get', 'app.links']);
-    if (event === 'services.changed') void again(['app.services', 'app.logs', 'validator.']);
-    if (event === 'tasks.changed') void again(['app.tasks']);
+    if (event === 'app.changed') void invalidate(['app.get', 'app.links']);
+    if (event === 'services.changed') void invalidate(['app.services', 'app.logs', 'validator.']);
+    if (event === 'tasks.changed') void invalidate(['app.tasks']);
     if (event === 'data.changed') {
       const { topics } = parsed.data as EventOf<'data.changed'>;
-      void again(topics.flatMap((topic) => channelsOf[topic]));
+      void invalidate(topics.flatMap((topic) => channelsOf[topic]));
       // The network may be back, so repeat the queries that had to do without it.
       if (topics.includes('network'))
         void queries.invalidateQueries({ predicate: ({ state }) => isOutage(errorViewOf(state.error)) }, { cancelRefetch: false });

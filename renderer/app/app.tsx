@@ -31,7 +31,7 @@ export function App() {
     if (app.data === undefined) return;
     void changeLanguage(chosenLanguage(app.data.settings.language, [app.data.systemLanguage]));
   }, [app.data]);
-  useForgetting(app.data);
+  useClearProfileCache(app.data);
   return (
     <I18nProvider locale={language === 'de' ? 'de-DE' : 'en-GB'}>
       <RouterProvider navigate={(path) => navigate(path)}>
@@ -87,16 +87,16 @@ function Content({ app }: { readonly app: AppView }) {
 }
 
 /** Clears the cached data of a profile when the user switches profiles or the app locks. */
-function useForgetting(app: AppView | undefined): void {
+function useClearProfileCache(app: AppView | undefined): void {
   const queries = useQueryClient();
-  const whose = app === undefined ? null : app.lock === 'unlocked' ? app.activeProfile : app.lock;
-  const before = useRef(whose);
+  const cacheOwner = app === undefined ? null : app.lock === 'unlocked' ? app.activeProfile : app.lock;
+  const before = useRef(cacheOwner);
   useEffect(() => {
-    if (before.current === whose) return;
+    if (before.current === cacheOwner) return;
     const wasKnown = before.current !== null;
-    before.current = whose;
+    before.current = cacheOwner;
     const others = { predicate: ({ queryKey }: { queryKey: readonly unknown[] }) => !String(queryKey[0]).startsWith('app.') };
-    if (whose === 'locked') queries.removeQueries(others);
+    if (cacheOwner === 'locked') queries.removeQueries(others);
     else if (wasKnown) void queries.resetQueries(others);
-  }, [whose, queries]);
+  }, [cacheOwner, queries]);
 }

@@ -15,7 +15,7 @@ import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
 /** After these errors, unlocking keeps failing until the system keychain is restored. */
-const lost: readonly ErrorCode[] = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
+const keychainErrorCodes: readonly ErrorCode[] = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
 /** Input after a pause of this length means that the user has come back. */
 const AWAY_MS = 60_000;
 
@@ -27,11 +27,11 @@ export function LockedScreen() {
   const hasPassphrase = keychain.mode !== 'keychain';
   const code = unlock.error === null ? null : errorViewOf(unlock.error).code;
   const isForgotten = code === 'PASSPHRASE_FORGOTTEN';
-  const isLost = code !== null && lost.includes(code);
+  const isLost = code !== null && keychainErrorCodes.includes(code);
   const ask = () => {
     if (!unlock.running) unlock.start({});
   };
-  useArrival(hasPassphrase && !isLost && !isForgotten && !isRecovering, unlock.running, ask);
+  usePromptOnReturn(hasPassphrase && !isLost && !isForgotten && !isRecovering, unlock.running, ask);
   const closeRecovery = () => {
     setRecovering(false);
     if (isForgotten) unlock.reset();
@@ -71,7 +71,7 @@ export function LockedScreen() {
  * Calls `ask` when the user first sees the screen, and each time that the user comes back to it.
  * A window without the focus never asks, because the prompt would take the keyboard from another program.
  */
-function useArrival(isWanted: boolean, isAsking: boolean, ask: () => void): void {
+function usePromptOnReturn(isWanted: boolean, isAsking: boolean, ask: () => void): void {
   const seenAtMs = useRef(Number.NEGATIVE_INFINITY);
   const latest = useRef({ isWanted, ask });
   useEffect(() => {

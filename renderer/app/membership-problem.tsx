@@ -11,13 +11,13 @@ export function MembershipProblem() {
   const ofSettings = useTexts('settings');
   const identity = useCall('identity.get', {}).data;
   const renew = useAction('identity.renew');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (identity?.admissionProblem && !identity.problem) {
     const { what, consequence, remedy } = identity.admissionProblem;
     return (
       <div className={styles.failing}>
-        <Notice kind="warning" title={inWords(what)}>
-          {inWords(consequence)} {inWords(remedy)}
+        <Notice kind="warning" title={localize(what)}>
+          {localize(consequence)} {localize(remedy)}
         </Notice>
       </div>
     );

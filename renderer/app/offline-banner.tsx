@@ -48,14 +48,14 @@ export function OfflineBanner({ state, age }: { readonly state: 'offline' | 'bus
 
 function ConnectionDetails() {
   const t = useTexts('app');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const status = useCall('network.status', {}, { everyMs: 10_000 });
   const copy = useAction('app.copy');
   const isCopied = copy.value !== undefined;
   return (
     <Query result={status}>
       {({ connection }) => {
-        const lines = explainParts(connectionParts.map((part) => connection[part])).map(inWords);
+        const lines = explainParts(connectionParts.map((part) => connection[part])).map(localize);
         if (lines.length === 0) return <Text>{t('old.busy')}</Text>;
         return (
           <Stack gap={2}>

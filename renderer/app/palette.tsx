@@ -5,7 +5,7 @@ import { Autocomplete, Dialog, Header, Input, Menu, MenuItem, MenuSection, Modal
 import { useLocation } from 'wouter';
 import { matches } from '../ui/index.ts';
 import styles from './palette.module.css';
-import { type SearchEntry, useCommands, useThings } from './search-entries.ts';
+import { type SearchEntry, useCommands, useSearchResults } from './search-entries.ts';
 import { useTexts } from './texts.ts';
 
 /** The maximum number of results per section. */
@@ -41,8 +41,8 @@ export function Palette({ isOpen, onClose, onTasks }: PaletteProps) {
  * Returns a result's id. The menu tracks its focus by id, so the first result always gets the same id.
  * The focus then stays on top when slower lists arrive.
  */
-function idOf(name: string, section: number, place: number): string {
-  return section === 0 && place === 0 ? 'first' : `${name}-${place}`;
+function idOf(name: string, section: number, index: number): string {
+  return section === 0 && index === 0 ? 'first' : `${name}-${index}`;
 }
 
 function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
@@ -51,13 +51,13 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
   const [query, setQuery] = useState('');
   const commands = useCommands(onTasks);
   const search = query.trim();
-  const { sections: things, isLoading } = useThings(search, SHOWN_MAX);
+  const { sections: things, isLoading } = useSearchResults(search, SHOWN_MAX);
   const matching = Object.entries(commands).map(
     ([name, entries]) => [name, entries.filter(({ label, detail }) => matches(search, label, detail))] as const,
   );
   const sections = [...matching, ...(search === '' ? [] : Object.entries(things))]
     .filter(([, entries]) => entries.length > 0)
-    .map(([name, entries], section) => ({ name, found: entries.map((entry, place) => ({ ...entry, id: idOf(name, section, place) })) }));
+    .map(([name, entries], section) => ({ name, found: entries.map((entry, index) => ({ ...entry, id: idOf(name, section, index) })) }));
   const follow = (to: SearchEntry['to']) => {
     onClose();
     if (typeof to === 'string') navigate(to);

@@ -9,7 +9,7 @@ import { Button, ConfirmDialog, Dialog, ErrorPanel, Notice, Query, RadioCards, S
 import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
-type Way = 'phrase' | 'backup';
+type RecoveryMethod = 'phrase' | 'backup';
 const icons = { phrase: <ScrollText />, backup: <Archive /> };
 
 export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
@@ -17,8 +17,8 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
   const { networks, profiles } = useApp();
   const found = useCall('lock.ways', {});
   const recover = useAction('lock.recover');
-  const over = useAction('lock.startOver');
-  const [chosen, choose] = useState<Way>();
+  const startingOver = useAction('lock.startOver');
+  const [chosen, choose] = useState<RecoveryMethod>();
   const [isStartingOver, setStartingOver] = useState(false);
   const ways = (['phrase', 'backup'] as const).filter((way) => found.data?.[way]);
   const way = chosen ?? ways[0];
@@ -30,7 +30,7 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
         onClose={onClose}
         title={t('locked.over.title')}
         confirmLabel={t('locked.over.confirm')}
-        onConfirm={() => over.run({})}
+        onConfirm={() => startingOver.run({})}
       >
         <p>{t('locked.over.text')}</p>
         {networks.length > 0 && <Notice kind="warning">{t('locked.over.networks')}</Notice>}

@@ -86,7 +86,7 @@ export function useCommands(onTasks: () => void): SearchSections {
  * Returns the entries that match `search`. The member's program searches its lists, and returns at most `limit` entries of each.
  * The operator gets only the entries for set-up, settings and help.
  */
-export function useThings(search: string, limit: number): { readonly sections: SearchSections; readonly isLoading: boolean } {
+export function useSearchResults(search: string, limit: number): { readonly sections: SearchSections; readonly isLoading: boolean } {
   const t = useTexts('settings');
   const people = useTexts('people');
   const trader = useTrader();
@@ -103,7 +103,7 @@ export function useThings(search: string, limit: number): { readonly sections: S
   const mine = itemsOf(useCall('requirement.mine', asked, as('consumer')));
   const labels = { owner: people('role.owner'), consumer: people('role.consumer') };
   const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
-  const flows = useFlows(search);
+  const flows = useFeedResults(search);
   const setUp = useSetUpEntries().filter(({ label }) => matches(search, label));
   // Search the help last, because it matches almost any word.
   // Otherwise a quick Enter would open a help page before the member's own entries have loaded.
@@ -154,7 +154,7 @@ export function useThings(search: string, limit: number): { readonly sections: S
 }
 
 /** Finds feeds, sources, fleets, machines and subscriptions. Their lists are short, and load once when the palette opens. */
-function useFlows(search: string): { readonly sections: SearchSections; readonly isLoading: boolean } {
+function useFeedResults(search: string): { readonly sections: SearchSections; readonly isLoading: boolean } {
   const trader = useTrader();
   const as = (role: RoleName) => ({ enabled: trader !== null && trader.delegate !== null && trader.roles.includes(role) });
   const feeds = useCall('feed.list', {}, as('owner'));

@@ -107,12 +107,12 @@ function NetworkState() {
   const [, navigate] = useLocation();
   const { standing, hasFailed } = useConnectionState();
   const unknown = hasFailed ? 'unknown' : 'asking';
-  const words = t(`network.${standing ?? unknown}`);
+  const statusText = t(`network.${standing ?? unknown}`);
   return (
-    <Tooltip text={words}>
+    <Tooltip text={statusText}>
       <AriaButton
         className={styles.network ?? ''}
-        aria-label={`${profile?.networkName ?? ''}: ${words}`}
+        aria-label={`${profile?.networkName ?? ''}: ${statusText}`}
         onPress={() => navigate('/settings/network')}
       >
         <span className={classNames(styles.light, standing !== null && styles[standing])} />

@@ -15,16 +15,16 @@ interface Question {
 
 export function UnsealedQuestion() {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [questions, setQuestions] = useState<readonly Question[]>([]);
   useEffect(() => {
     // This component unmounts when the app locks or the profile changes. All open questions are then answered with no.
-    const gone = Promise.withResolvers<boolean>();
+    const unmounted = Promise.withResolvers<boolean>();
     const ask = (warning: LocalizedText) => new Promise<boolean>((resolve) => setQuestions((open) => [...open, { warning, resolve }]));
-    setUnsealedQuestion((warning) => Promise.race([ask(warning), gone.promise]));
+    setUnsealedQuestion((warning) => Promise.race([ask(warning), unmounted.promise]));
     return () => {
       setUnsealedQuestion(undefined);
-      gone.resolve(false);
+      unmounted.resolve(false);
     };
   }, []);
 
@@ -47,7 +47,7 @@ export function UnsealedQuestion() {
   return (
     <Dialog isOpen size="small" title={t('unsealed.title')} onClose={() => reply(false)} footer={footer}>
       <Stack gap={3}>
-        <p>{inWords(first.warning)}</p>
+        <p>{localize(first.warning)}</p>
         <p>{t('unsealed.stop')}</p>
       </Stack>
     </Dialog>

@@ -5,7 +5,7 @@
  */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
-import type { DryRunView, RequirementWordsView } from '../../core/operations/requests.ts';
+import type { DryRunView, RequirementDescriptionView } from '../../core/operations/requests.ts';
 import { boundOf } from '../../core/proofs/conditions/words.ts';
 import { boundText, type Claim, commonClaims, figureText, foundText, ranges, type Slot, type Translate } from './requirement-sentence.ts';
 
@@ -32,7 +32,7 @@ export interface ConditionRow {
 }
 
 /** A claim with its result from the dry run. `unit` is the unit of the owner's column. */
-interface Side {
+interface CheckedClaim {
   readonly claim: Claim;
   readonly tried: DryRunView['slots'][number]['claims'][number] | undefined;
   readonly unit: string;
@@ -46,15 +46,20 @@ interface Wording {
 /** The part of the scale that stays free at each end. */
 const MARGIN = 0.12;
 
-export function conditionRows(words: RequirementWordsView, translate: Translate, language: string, trial?: DryRunView): ConditionRow[] {
+export function conditionRows(
+  requirement: RequirementDescriptionView,
+  translate: Translate,
+  language: string,
+  trial?: DryRunView,
+): ConditionRow[] {
   const wording: Wording = { t: (key, values) => translate(`open-requests:${key}`, values), language };
-  const sides = words.slots.map(({ claims }, place) => {
-    const tried = trial?.slots[place];
+  const sides = requirement.slots.map(({ claims }, slotIndex) => {
+    const tried = trial?.slots[slotIndex];
     const unit = trial?.columns.find(({ source }) => source === tried?.column)?.unit ?? '';
-    return claims.map((claim, index): Side => ({ claim, unit, tried: tried?.fits ? tried.claims[index] : undefined }));
+    return claims.map((claim, index): CheckedClaim => ({ claim, unit, tried: tried?.fits ? tried.claims[index] : undefined }));
   });
-  const numbers = words.slots.filter(({ kind }) => kind === 'number');
-  const ofNumbers = sides.filter((_, place) => words.slots[place]?.kind === 'number').flat();
+  const numbers = requirement.slots.filter(({ kind }) => kind === 'number');
+  const ofNumbers = sides.filter((_, slotIndex) => requirement.slots[slotIndex]?.kind === 'number').flat();
   const common = [...commonClaims(numbers.length > 1 ? numbers : []).values()];
   // Without a dry run, do not move the shared conditions to an extra row if a column's own row would then be empty.
   const leavesEmptyRow = numbers.some(({ claims }) => claims.length === common.length);
@@ -62,18 +67,18 @@ export function conditionRows(words: RequirementWordsView, translate: Translate,
   const shared = common
     .map((each) => ofNumbers.filter(({ claim }) => isSame(claim, each)))
     .filter((group) => (trial === undefined ? !leavesEmptyRow : group.every(({ tried }) => tried?.holds)));
-  const rows = words.slots.map((slot, place): ConditionRow => {
-    const own = (sides[place] ?? []).filter((side) => !shared.flat().includes(side));
+  const rows = requirement.slots.map((slot, slotIndex): ConditionRow => {
+    const own = (sides[slotIndex] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
     const conditions = conditionsOf(slot, own, wording);
     // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
     const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
-    return { place, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
+    return { place: slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
   });
   const [slot] = numbers;
   if (slot === undefined || shared.length === 0) return rows;
   const fewest = shared.map((group) => group.reduce((a, b) => (Number(b.tried?.found) < Number(a.tried?.found) ? b : a)));
-  const name = wording.t(numbers.length === words.slots.length ? 'row.all' : 'row.numbers');
+  const name = wording.t(numbers.length === requirement.slots.length ? 'row.all' : 'row.numbers');
   return [...rows, { place: null, slot, name, conditions: conditionsOf(slot, fewest, wording) }];
 }
 
@@ -81,11 +86,11 @@ function isSame(a: Claim, b: Claim): boolean {
   return a.fact === b.fact && 'atMost' in a === 'atMost' in b && boundOf(a) === boundOf(b);
 }
 
-function conditionsOf(slot: Slot, sides: readonly Side[], wording: Wording): Condition[] {
+function conditionsOf(slot: Slot, sides: readonly CheckedClaim[], wording: Wording): Condition[] {
   const left = [...sides];
   const take = (fact: string, end: 'atLeast' | 'atMost') => {
-    const place = left.findIndex(({ claim }) => claim.fact === fact && end in claim);
-    return place < 0 ? undefined : left.splice(place, 1)[0];
+    const index = left.findIndex(({ claim }) => claim.fact === fact && end in claim);
+    return index < 0 ? undefined : left.splice(index, 1)[0];
   };
   const spans = ranges
     .map(([lower, upper, key]) => ({ key, low: take(lower, 'atLeast'), high: take(upper, 'atMost') }))
@@ -113,17 +118,17 @@ function isSameText(a: Claim, b: Claim): boolean {
   return a.fact === b.fact && boundOf(a) === boundOf(b);
 }
 
-function outcome(sides: readonly Side[]): Pick<Condition, 'claims' | 'holds'> {
+function outcome(sides: readonly CheckedClaim[]): Pick<Condition, 'claims' | 'holds'> {
   const isTried = sides.every(({ tried }) => tried !== undefined);
   return { claims: sides.map(({ claim }) => claim), holds: isTried ? sides.every(({ tried }) => tried?.holds) : null };
 }
 
 /** Formats the bound, and the same bound in the owner's unit if that is another number. */
-function boundOfSide(slot: Slot, { claim, unit, tried }: Side, language: string): string {
+function boundOfSide(slot: Slot, { claim, unit, tried }: CheckedClaim, language: string): string {
   return boundText(slot, claim, unit, language, tried?.own?.bound ?? null);
 }
 
-function singleTexts(slot: Slot, side: Side, { t, language }: Wording): Pick<Condition, 'label' | 'asked' | 'yours'> {
+function singleTexts(slot: Slot, side: CheckedClaim, { t, language }: Wording): Pick<Condition, 'label' | 'asked' | 'yours'> {
   const { claim, tried, unit } = side;
   const counted = slot.kind === 'time' ? 'row.rows' : 'row.values';
   const label = t(claim.fact === 'values' ? counted : `sentence.fact.${claim.fact}`);
@@ -137,13 +142,17 @@ function singleTexts(slot: Slot, side: Side, { t, language }: Wording): Pick<Con
 
 function spanTexts(
   slot: Slot,
-  { key, low, high }: { readonly key: (typeof ranges)[number][2]; readonly low: Side | undefined; readonly high: Side | undefined },
+  {
+    key,
+    low,
+    high,
+  }: { readonly key: (typeof ranges)[number][2]; readonly low: CheckedClaim | undefined; readonly high: CheckedClaim | undefined },
   { t, language }: Wording,
 ): Pick<Condition, 'asked' | 'yours'> {
-  const found = (side: Side, unit = side.unit) => (side.tried ? foundText(side.claim, unit, language, side.tried) : null);
+  const found = (side: CheckedClaim, unit = side.unit) => (side.tried ? foundText(side.claim, unit, language, side.tried) : null);
   const isExtent = key === 'range' || key === 'times';
   if (low === undefined || high === undefined) {
-    const side = (low ?? high) as Side;
+    const side = (low ?? high) as CheckedClaim;
     const [asks, has] = low ? ['row.at-least', 'row.from'] : ['row.at-most', 'row.up-to'];
     const ofTime = low ? 'row.since' : 'row.until';
     const own = found(side);
@@ -168,14 +177,14 @@ function spanTexts(
 }
 
 /** Returns a function that places a range on a scale that all of a column's ranges share. It returns null if a bound is not a number. */
-function scaleOf(sides: readonly Side[]): (low: Side | undefined, high: Side | undefined) => Condition['drawn'] {
-  const isTime = ({ claim }: Side) => claim.fact === 'earliest' || claim.fact === 'latest';
-  const numberOf = (side: Side, text: string | null | undefined) => {
+function scaleOf(sides: readonly CheckedClaim[]): (low: CheckedClaim | undefined, high: CheckedClaim | undefined) => Condition['drawn'] {
+  const isTime = ({ claim }: CheckedClaim) => claim.fact === 'earliest' || claim.fact === 'latest';
+  const numberOf = (side: CheckedClaim, text: string | null | undefined) => {
     if (!text) return Number.NaN;
     return isTime(side) ? Date.parse(text) : Number(text);
   };
-  const asked = (side: Side) => numberOf(side, boundOf(side.claim));
-  const found = (side: Side) => numberOf(side, side.tried?.found);
+  const asked = (side: CheckedClaim) => numberOf(side, boundOf(side.claim));
+  const found = (side: CheckedClaim) => numberOf(side, side.tried?.found);
   const all = sides.flatMap((side) => [asked(side), found(side)]).filter(Number.isFinite);
   // One bound and one value would always be at the two ends. A scale that includes zero shows how close they are.
   if (sides.length === 1 && all.length === 2 && !sides.some(isTime)) all.push(0);

@@ -79,12 +79,12 @@ export function localDuration(milliseconds: number, language: string, unitsMax =
   const start = units.findIndex(([, size]) => milliseconds >= size);
   const first = start < 0 ? units.length - 1 : start;
   let rest = milliseconds;
-  const words: string[] = [];
+  const parts: string[] = [];
   for (const [unit, size] of units.slice(first, first + unitsMax)) {
     const count = size === 1 ? rest : Math.floor(rest / size);
     rest -= count * size;
-    if (count === 0 && words.length > 0) continue;
-    words.push(new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long', maximumFractionDigits: 6 }).format(count));
+    if (count === 0 && parts.length > 0) continue;
+    parts.push(new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long', maximumFractionDigits: 6 }).format(count));
   }
-  return words.join(' ');
+  return parts.join(' ');
 }

@@ -22,13 +22,13 @@ function partsOf(name: string, kind: string): string[] {
   // A name from InfluxDB's line protocol has the form `measurement.field`, followed by tags such as the host.
   const [path = '', ...tags] = kind === 'influx' ? name.split(/(?<=\..*) /) : [name];
   const topicsFirst = tags.toSorted((left, right) => Number(right.includes('/')) - Number(left.includes('/')));
-  const parts = [path, ...topicsFirst].flatMap(split).map(wordsOf);
-  const telling = parts.filter((part) => part !== '' && !filler.test(part.replaceAll(' ', '_')));
-  return telling.length > 0 ? telling : ['value'];
+  const parts = [path, ...topicsFirst].flatMap(split).map(separateWords);
+  const meaningful = parts.filter((part) => part !== '' && !filler.test(part.replaceAll(' ', '_')));
+  return meaningful.length > 0 ? meaningful : ['value'];
 }
 
 /** `oilTemp` and `oil_temp` become `oil temp`. Units and formulas such as `kWh`, `mA` and `CO2` keep their case. */
-function wordsOf(part: string): string {
+function separateWords(part: string): string {
   return part
     .replaceAll(/(?<=\p{Ll}{2})(?=\p{Lu})|(?<=\p{Ll}{3})(?=\d)|[_\s]+/gu, ' ')
     .replaceAll(/(?<!\S)\p{Lu}\p{Ll}{2,}(?!\S)/gu, (word) => word.toLowerCase())
@@ -39,9 +39,9 @@ function titleOf(parts: readonly string[], all: readonly (readonly string[])[]):
   const length = suffix.test(parts[0] ?? '') ? 2 : 1;
   const shown: string[] = [];
   let rivals = all;
-  for (const [place, part] of parts.entries()) {
-    const alike = rivals.filter((other) => other[place] === part);
-    if (place < length || alike.length < rivals.length) shown.unshift(part);
+  for (const [index, part] of parts.entries()) {
+    const alike = rivals.filter((other) => other[index] === part);
+    if (index < length || alike.length < rivals.length) shown.unshift(part);
     rivals = alike;
   }
   return shown.join(' ').replace(/^\p{Ll}(?!\p{Lu})/u, (letter) => letter.toUpperCase());
@@ -54,9 +54,9 @@ function titleOf(parts: readonly string[], all: readonly (readonly string[])[]):
 export function readableTitles(names: readonly string[], kind: string, taken: readonly string[] = []): string[] {
   const all = names.map((name) => partsOf(name, kind));
   const used = new Set(['time', ...taken].map((title) => title.trim().toLowerCase()));
-  return names.map((name, place) => {
+  return names.map((name, index) => {
     const isTitle = kind === 'folder' && !/^\S+\/\S+\/\S+$/.test(name);
-    const wanted = isTitle ? name : titleOf(all[place] ?? [], all);
+    const wanted = isTitle ? name : titleOf(all[index] ?? [], all);
     let title = wanted;
     for (let count = 2; used.has(title.toLowerCase()); count++) title = `${wanted} ${count}`;
     used.add(title.toLowerCase());

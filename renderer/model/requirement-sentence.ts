@@ -4,7 +4,7 @@
  */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
-import type { RequirementWordsView } from '../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../core/operations/requests.ts';
 import { boundInUnit } from '../../core/proofs/conditions/in-unit.ts';
 import type { TriedClaim } from '../../core/proofs/conditions/trial.ts';
 import { boundOf } from '../../core/proofs/conditions/words.ts';
@@ -14,7 +14,7 @@ import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './fi
 /** Looks up a UI text. Each key includes its namespace, so the caller can pass i18next's `t` function of any namespace. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
 
-export type Slot = RequirementWordsView['slots'][number];
+export type Slot = RequirementDescriptionView['slots'][number];
 export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => string;
 
@@ -32,7 +32,11 @@ export const ranges = [
 ] as const;
 
 /** Returns the clauses that describe a request. `language` sets the format of numbers and times. */
-export function requirementSentence({ slots, keywords }: RequirementWordsView, translate: Translate, language = 'en'): readonly string[] {
+export function requirementSentence(
+  { slots, keywords }: RequirementDescriptionView,
+  translate: Translate,
+  language = 'en',
+): readonly string[] {
   const say: Say = (key, values, count) => translate(`${catalogue}.${key}`, { ...values, ...(count === undefined ? {} : { count }) });
   const common = commonClaims(slots);
   const parts = slots.flatMap((slot) =>
@@ -78,8 +82,8 @@ function slotClauses(
 ): string[] {
   const left = [...claims];
   const take = (fact: string, side: 'atLeast' | 'atMost'): string | undefined => {
-    const place = left.findIndex((claim) => claim.fact === fact && side in claim);
-    return place < 0 ? undefined : figureText(left.splice(place, 1)[0] as Claim, '', language);
+    const index = left.findIndex((claim) => claim.fact === fact && side in claim);
+    return index < 0 ? undefined : figureText(left.splice(index, 1)[0] as Claim, '', language);
   };
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
   const column = columnName({ title: slot.asks, unit: slot.kind === 'number' ? slot.unit : '' });

@@ -21,7 +21,7 @@ const responseSchema = z.union([
   z.object({ ok: z.literal(false), error: z.object({ what: localizedText }) }),
 ]);
 
-async function ask(channel: keyof typeof secretContract, value: unknown): Promise<unknown> {
+async function callMainProcess(channel: keyof typeof secretContract, value: unknown): Promise<unknown> {
   if (window.vouchsafeSecret === undefined) throw new Error('This page runs outside the application.');
   const given = responseSchema.parse(await window.vouchsafeSecret.call(channel, value));
   if (!given.ok) throw new Error(english(given.error.what));
@@ -31,8 +31,8 @@ async function ask(channel: keyof typeof secretContract, value: unknown): Promis
 type Opening = z.infer<(typeof secretContract)['secret.purpose']['response']>;
 
 /** Returns the purpose of this window and the user's language setting. */
-export async function opening(): Promise<Opening> {
-  return secretContract['secret.purpose'].response.parse(await ask('secret.purpose', {}));
+export async function loadPrompt(): Promise<Opening> {
+  return secretContract['secret.purpose'].response.parse(await callMainProcess('secret.purpose', {}));
 }
 
 /**
@@ -40,5 +40,5 @@ export async function opening(): Promise<Opening> {
  * If the main process rejects the input, this function returns the reason. Otherwise it returns null, and the window closes.
  */
 export async function give(text: string | null, sessionToken?: string): Promise<LocalizedText | null> {
-  return secretContract['secret.give'].response.parse(await ask('secret.give', { text, sessionToken })).problem;
+  return secretContract['secret.give'].response.parse(await callMainProcess('secret.give', { text, sessionToken })).problem;
 }

@@ -15,29 +15,29 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
   const [words, setWords] = useState<readonly string[]>(() => Array.from({ length: count }, () => ''));
   const grid = useRef<HTMLOListElement>(null);
   const filled = words.filter((word) => word !== '').length;
-  const focus = (place: number) => grid.current?.querySelectorAll('input')[place]?.focus();
-  const put = (place: number, given: readonly string[]) => {
+  const focus = (index: number) => grid.current?.querySelectorAll('input')[index]?.focus();
+  const put = (index: number, given: readonly string[]) => {
     giving.clear();
-    setWords((before) => before.map((word, at) => given[at - place] ?? word));
+    setWords((before) => before.map((word, at) => given[at - index] ?? word));
   };
-  const onPaste = (place: number, event: ClipboardEvent) => {
+  const onPaste = (index: number, event: ClipboardEvent) => {
     const given = splitPhraseWords(event.clipboardData.getData('text'));
     if (given.length < 2) return;
     event.preventDefault();
-    const first = given.length === count ? 0 : place;
+    const first = given.length === count ? 0 : index;
     put(first, given.slice(0, count - first));
     focus(Math.min(count - 1, first + given.length));
   };
-  const onKeyDown = (place: number, event: KeyboardEvent<HTMLInputElement>) => {
+  const onKeyDown = (index: number, event: KeyboardEvent<HTMLInputElement>) => {
     if (event.key === ' ') {
       event.preventDefault();
-      if (words[place] !== '') focus(place + 1);
-    } else if (event.key === 'Enter' && place < count - 1 && filled < count) {
+      if (words[index] !== '') focus(index + 1);
+    } else if (event.key === 'Enter' && index < count - 1 && filled < count) {
       event.preventDefault();
-      focus(place + 1);
-    } else if (event.key === 'Backspace' && words[place] === '' && place > 0) {
+      focus(index + 1);
+    } else if (event.key === 'Backspace' && words[index] === '' && index > 0) {
       event.preventDefault();
-      focus(place - 1);
+      focus(index - 1);
     }
   };
   return (
@@ -51,24 +51,24 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
       onDone={() => giving.give(words.join(' '))}
     >
       <ol ref={grid} className={styles.words}>
-        {words.map((word, place) => (
+        {words.map((word, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: the fields never change their order.
-          <li key={place} className={classNames(styles.word, styles.entry)}>
+          <li key={index} className={classNames(styles.word, styles.entry)}>
             <span aria-hidden="true" className={styles.place}>
-              {place + 1}
+              {index + 1}
             </span>
             <input
-              aria-label={t('confirm.word', { place: place + 1 })}
+              aria-label={t('confirm.word', { place: index + 1 })}
               className={styles.input}
               value={word}
               // biome-ignore lint/a11y/noAutofocus: entering the phrase is the window's only purpose.
-              autoFocus={place === 0}
+              autoFocus={index === 0}
               autoComplete="off"
               autoCapitalize="none"
               spellCheck={false}
-              onChange={(event) => put(place, [splitPhraseWords(event.target.value)[0] ?? ''])}
-              onPaste={(event) => onPaste(place, event)}
-              onKeyDown={(event) => onKeyDown(place, event)}
+              onChange={(event) => put(index, [splitPhraseWords(event.target.value)[0] ?? ''])}
+              onPaste={(event) => onPaste(index, event)}
+              onKeyDown={(event) => onKeyDown(index, event)}
             />
           </li>
         ))}

@@ -18,10 +18,10 @@ export interface Giving {
 export function useGiving(): Giving {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<LocalizedText | null>(null);
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return {
     busy,
-    problem: problem === null ? null : inWords(problem),
+    problem: problem === null ? null : localize(problem),
     clear: () => setProblem(null),
     give: (text, sessionToken) => {
       setBusy(true);

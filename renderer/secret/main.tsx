@@ -7,7 +7,7 @@ import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { chosenLanguage } from '../../electron/language.ts';
 import { changeLanguage } from '../app/texts.ts';
-import { opening } from './bridge.ts';
+import { loadPrompt } from './bridge.ts';
 import { Question } from './question.tsx';
 
 const root = document.getElementById('root');
@@ -20,7 +20,7 @@ const applyTheme = () => {
 };
 applyTheme();
 dark.addEventListener('change', applyTheme);
-const { purpose, language } = await opening();
+const { purpose, language } = await loadPrompt();
 await changeLanguage(chosenLanguage(language, navigator.languages));
 page.render(
   <StrictMode>

@@ -11,10 +11,10 @@ function Words({ phrase }: { readonly phrase: string }) {
   return (
     <>
       <ol className={styles.words} aria-label={t('phrase')}>
-        {phrase.split(' ').map((word, place) => (
+        {phrase.split(' ').map((word, position) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: words may repeat, and their order never changes.
-          <li key={place} className={styles.word}>
-            <span className={styles.place}>{place + 1}</span>
+          <li key={position} className={styles.word}>
+            <span className={styles.place}>{position + 1}</span>
             {word}
           </li>
         ))}
@@ -58,10 +58,10 @@ export function NewPhrase({ phrase, confirm }: { readonly phrase: string; readon
       onDone={() => giving.give(words.map((word) => word.trim().toLowerCase()).join(' '))}
       back={{ label: t('confirm.back'), onPress: () => setAsking(false) }}
     >
-      {confirm.map((place, index) => (
+      {confirm.map((position, index) => (
         <TextField
-          key={place}
-          label={t('confirm.word', { place: place + 1 })}
+          key={position}
+          label={t('confirm.word', { place: position + 1 })}
           value={words[index] ?? ''}
           onChange={(word) => {
             giving.clear();

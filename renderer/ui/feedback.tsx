@@ -32,7 +32,7 @@ export interface ErrorPanelProps {
  */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const isOfflineNormal = useContext(OfflineIsNormal);
   if (error === null || error === undefined) return null;
   const view = error instanceof Error ? errorViewOf(error) : error;
@@ -52,9 +52,9 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
     <div role="alert" className={classNames(styles.panel, styles.danger, compact && styles.compact)}>
       <CircleAlert />
       <div className={styles.panelText}>
-        <p className={styles.panelTitle}>{inWords(what)}</p>
-        <p>{inWords(consequence)}</p>
-        <p>{inWords(remedy)}</p>
+        <p className={styles.panelTitle}>{localize(what)}</p>
+        <p>{localize(consequence)}</p>
+        <p>{localize(remedy)}</p>
         <p className={styles.code}>
           <code>{code}</code>
           <ErrorLink code={code} />
@@ -73,7 +73,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
 /** A plain notice that says that a step was cancelled, and what this means for the user's data. */
 function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorViewOf>; readonly onRetry?: () => void }) {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const retry = onRetry && (
     <Button size="small" onPress={onRetry}>
       {t('error.retry')}
@@ -82,7 +82,7 @@ function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorVi
   return (
     <div role="status">
       <Notice action={retry}>
-        {inWords(view.what)} {inWords(view.consequence)}
+        {localize(view.what)} {localize(view.consequence)}
       </Notice>
     </div>
   );
@@ -91,7 +91,7 @@ function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorVi
 /** A plain notice that says that an action needs the network. The unreachable hosts and the remedy are in a collapsed section. */
 function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly onRetry: (() => void) | undefined }) {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const retry = onRetry && (
     <Button size="small" onPress={onRetry}>
       {t('error.retry')}
@@ -100,10 +100,10 @@ function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly on
   return (
     <div role="status">
       <Notice kind="neutral" action={retry}>
-        {t('error.offline')} {inWords(view.consequence)}
+        {t('error.offline')} {localize(view.consequence)}
         <details>
           <summary className={styles.summary}>{t('error.details')}</summary>
-          {inWords(view.what)} {inWords(view.remedy)}
+          {localize(view.what)} {localize(view.remedy)}
         </details>
       </Notice>
     </div>
@@ -264,7 +264,7 @@ export function TaskProgress<Name extends ChannelName>({
 }) {
   const t = useTexts('ui');
   const stepText = useStepText();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const running = useRunning(task);
   if (!task.running) {
     const view = task.error && errorViewOf(task.error);
@@ -278,7 +278,7 @@ export function TaskProgress<Name extends ChannelName>({
         <ProgressBar
           label={title === undefined ? step : `${title}: ${step}`}
           value={progress?.fraction ?? null}
-          detail={progress?.detail === undefined ? undefined : inWords(progress.detail)}
+          detail={progress?.detail === undefined ? undefined : localize(progress.detail)}
         />
       </div>
       {running.task?.cancellable === true && (

@@ -227,7 +227,7 @@ const toastIcons = { info: <Info />, success: <CircleCheck />, danger: <CircleAl
 
 function ToastRow({ content }: { readonly content: ShownToast }) {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [held, setHeld] = useState(false);
   const kind = content.kind ?? 'info';
   const stays = content.stays ?? kind === 'danger';
@@ -245,7 +245,7 @@ function ToastRow({ content }: { readonly content: ShownToast }) {
       onBlur={() => setHeld(false)}
     >
       {toastIcons[kind]}
-      <span className={styles.toastText}>{inWords(content.text)}</span>
+      <span className={styles.toastText}>{localize(content.text)}</span>
       {content.action !== undefined && (
         <Link to={content.action.to} onClick={() => withoutToast(content.id)}>
           {content.action.label}

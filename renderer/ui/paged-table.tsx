@@ -50,15 +50,15 @@ const timeGrowth = 5;
 
 /** The table fills its parent. It caches the pages that it has loaded, so pass a new React `key` when the data changes. */
 export function PagedTable({ headers, ...props }: PagedTableProps) {
-  const labels = useDistinctNames()(headers.map(({ label }, place) => ({ name: label, number: place + 1 })));
-  return <Pages {...props} headers={headers.map((header, place) => ({ ...header, label: labels[place] as string }))} />;
+  const labels = useDistinctNames()(headers.map(({ label }, index) => ({ name: label, number: index + 1 })));
+  return <Pages {...props} headers={headers.map((header, index) => ({ ...header, label: labels[index] as string }))} />;
 }
 
 function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const [viewHeight, setViewHeight] = useState(480);
   const [first, setFirst] = useState(0);
-  const setByHand = useRef(false);
+  const isScrolledByCode = useRef(false);
   const visible = Math.max(1, Math.floor((viewHeight - rowHeight) / rowHeight));
   const lastFirst = Math.max(0, totalRows - visible);
   const area = Math.min(totalRows * rowHeight, areaMax) + rowHeight;
@@ -83,12 +83,12 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
     if (element === null) return;
     const position = lastFirst === 0 ? 0 : (next / lastFirst) * travel;
     if (Math.abs(element.scrollTop - position) < 1) return;
-    setByHand.current = true;
+    isScrolledByCode.current = true;
     element.scrollTop = position;
   };
   const onScroll = (event: UIEvent<HTMLDivElement>) => {
-    if (setByHand.current) {
-      setByHand.current = false;
+    if (isScrolledByCode.current) {
+      isScrolledByCode.current = false;
       return;
     }
     const share = Math.min(1, event.currentTarget.scrollTop / travel);
@@ -109,7 +109,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
 
   const { template, atLeast } = gridOf(headers, longest);
   // Position the rendered rows so that row `first` is at the top of the viewport.
-  const hang = (lastFirst === 0 ? 0 : (first / lastFirst) * travel) - (first - drawnFirst) * rowHeight;
+  const topOffset = (lastFirst === 0 ? 0 : (first / lastFirst) * travel) - (first - drawnFirst) * rowHeight;
   return (
     <div className={styles.paged}>
       <ErrorPanel error={error} compact onRetry={retry} />
@@ -143,7 +143,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
         <div role="rowgroup" className={styles.body} style={{ height: area - rowHeight }}>
           {Array.from({ length: Math.max(0, drawnEnd - drawnFirst) }, (_, offset) => drawnFirst + offset).map((index) => {
             const row = rowAt(index);
-            const style = { ...template, minWidth: atLeast, top: hang + (index - drawnFirst) * rowHeight, height: rowHeight };
+            const style = { ...template, minWidth: atLeast, top: topOffset + (index - drawnFirst) * rowHeight, height: rowHeight };
             return <PagedRow key={index} index={index} row={row} headers={headers} style={style} />;
           })}
         </div>

@@ -33,14 +33,14 @@ export function usePage<Name extends PagedChannel>(
   { limit = PAGE_SIZE, ...options }: CallOptions & { readonly limit?: number } = {},
 ): { readonly result: UseQueryResult<ResponseOf<Name>, Error>; readonly pager: PagerProps } {
   const list = JSON.stringify(filters);
-  const [place, setPlace] = useState({ list, offset: 0 });
-  const offset = place.list === list ? place.offset : 0;
+  const [position, setPosition] = useState({ list, offset: 0 });
+  const offset = position.list === list ? position.offset : 0;
   const result = useCall(channel, { ...filters, offset, limit } as RequestOf<Name>, { keepPrevious: true, ...options });
   const total = (result.data as Page<unknown> | undefined)?.total ?? 0;
-  const onOffset = (next: number) => setPlace({ list, offset: next });
+  const onOffset = (next: number) => setPosition({ list, offset: next });
   // A list can shrink while its last page is shown.
   const isPastEnd = result.data !== undefined && offset > lastOffset(total, limit);
-  if (place.list !== list || isPastEnd) onOffset(Math.min(offset, lastOffset(total, limit)));
+  if (position.list !== list || isPastEnd) onOffset(Math.min(offset, lastOffset(total, limit)));
   return { result, pager: { offset, limit, total, onOffset } };
 }
 

@@ -35,20 +35,20 @@ function outlineOf(ranges: readonly Range[]): string {
   const step = WIDTH / ranges.length;
   const height = (value: number) => (highest === lowest ? HEIGHT / 2 : HEIGHT * (1 - (value - lowest) / (highest - lowest))).toFixed(1);
   let outline = '';
-  let way: string[] = [];
-  let back: string[] = [];
+  let upperEdge: string[] = [];
+  let lowerEdge: string[] = [];
   for (const [part, range] of [...ranges, null].entries()) {
     if (range !== null) {
       // The band connects the centres of the buckets.
       // Next to a gap it extends to the bucket's edge, so an isolated bucket is still visible.
-      const places = [...(ranges[part - 1] ? [] : [part]), part + 0.5, ...(ranges[part + 1] ? [] : [part + 1])];
-      const ends = places.map((place) => (place * step).toFixed(2));
-      way.push(...ends.map((end) => `${end} ${height(range[1])}`));
-      back.unshift(...ends.toReversed().map((end) => `${end} ${height(range[0])}`));
-    } else if (way.length > 0) {
-      outline += `M${[...way, ...back].join('L')}Z`;
-      way = [];
-      back = [];
+      const positions = [...(ranges[part - 1] ? [] : [part]), part + 0.5, ...(ranges[part + 1] ? [] : [part + 1])];
+      const ends = positions.map((position) => (position * step).toFixed(2));
+      upperEdge.push(...ends.map((end) => `${end} ${height(range[1])}`));
+      lowerEdge.unshift(...ends.toReversed().map((end) => `${end} ${height(range[0])}`));
+    } else if (upperEdge.length > 0) {
+      outline += `M${[...upperEdge, ...lowerEdge].join('L')}Z`;
+      upperEdge = [];
+      lowerEdge = [];
     }
   }
   return outline;

@@ -15,13 +15,13 @@ const debuggerPorts = { vault: 9230, data: 9231, prover: 9232, operator: 9233, p
 const { fork } = utilityProcess;
 const taken = new Set();
 // Services run from source, so a restart applies an edit without a build.
-utilityProcess.fork = (bundle, words, options) => {
+utilityProcess.fork = (bundle, args, options) => {
   const kind = path.basename(bundle, '.js');
   const program = path.join(import.meta.dirname, '../../electron/processes', `${kind}.ts`);
-  if (inspector.url() === undefined) return fork(program, words, options);
+  if (inspector.url() === undefined) return fork(program, args, options);
   const port = debuggerPorts[kind];
   const own = port === undefined || taken.has(port) ? 0 : port;
-  const service = fork(program, words, { ...options, execArgv: [`--inspect=127.0.0.1:${own}`] });
+  const service = fork(program, args, { ...options, execArgv: [`--inspect=127.0.0.1:${own}`] });
   taken.add(own);
   service.once('exit', () => taken.delete(own));
   return service;

@@ -19,13 +19,13 @@ import { packagesOnce } from './packages-once.mjs';
 const quietMs = 30;
 const sources = ['core', 'electron', 'renderer'];
 
-const words = process.argv.slice(2);
-const ownWords = words.filter((word) => !word.startsWith('--inspect'));
+const args = process.argv.slice(2);
+const ownWords = args.filter((word) => !word.startsWith('--inspect'));
 const electronWords = [
   '--require',
   fileURLToPath(new URL('in-app.mjs', import.meta.url)),
   // Listen on loopback only, because a client of this port can run any code.
-  ...(ownWords.length < words.length ? ['--inspect=127.0.0.1:9229'] : []),
+  ...(ownWords.length < args.length ? ['--inspect=127.0.0.1:9229'] : []),
   `--user-data-dir=${path.join(buildFolder, 'dev-profile')}`,
 ];
 

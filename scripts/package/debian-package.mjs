@@ -17,14 +17,14 @@ const valued = new Set([
 const alone = new Set(['--force', '--debug']);
 
 /** @returns {{options: Map<string, string[]>, files: {from: string, to: string}[]}} */
-function readWords(words) {
+function readWords(args) {
   const options = new Map();
   const files = [];
-  for (let index = 0; index < words.length; index++) {
-    const word = words[index];
+  for (let index = 0; index < args.length; index++) {
+    const word = args[index];
     if (alone.has(word)) continue;
     if (valued.has(word)) {
-      options.set(word, [...(options.get(word) ?? []), words[++index]]);
+      options.set(word, [...(options.get(word) ?? []), args[++index]]);
     } else if (!word.startsWith('-') && word.includes('=')) {
       const split = word.lastIndexOf('=');
       files.push({ from: word.slice(0, split), to: word.slice(split + 1) });

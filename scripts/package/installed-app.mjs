@@ -22,39 +22,39 @@ export async function checkInstalledApp(folder) {
       'The packages are built; none was installed.',
       'Run the command in a disposable container or virtual machine.',
     );
-  const place = await folderForTestUser('vouchsafe-installed-');
+  const directory = await folderForTestUser('vouchsafe-installed-');
   try {
-    const project = await readableProject(place);
+    const project = await readableProject(directory);
     await must('installing the package', 'apt-get', ['install', '--yes', '--no-install-recommends', path.join(folder, file)]);
-    await onDesktop(place, 'trying the window as an ordinary user', [
+    await onDesktop(directory, 'trying the window as an ordinary user', [
       process.execPath,
       path.join(project, 'scripts', 'package', 'try-window.mjs'),
       installedCommand,
     ]);
     await must('asking for the version as root', 'env', [
       '-i',
-      `HOME=${path.join(place, 'root')}`,
+      `HOME=${path.join(directory, 'root')}`,
       installedCommand,
       '--headless',
       '--version',
     ]);
-    await onServer(place, 'running the demo without a display', [installedCommand, 'demo', '--rows', '600']);
-    await onServer(place, 'starting the commands of the systemd units', [
+    await onServer(directory, 'running the demo without a display', [installedCommand, 'demo', '--rows', '600']);
+    await onServer(directory, 'starting the commands of the systemd units', [
       process.execPath,
       path.join(project, 'scripts', 'package', 'try-services.mjs'),
     ]);
   } finally {
     await run('apt-get', ['purge', '--yes', 'vouchsafe'], { stdio: 'ignore' });
     // The app's processes may still be exiting.
-    rmSync(place, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
   }
   console.log('the installed package works: window, sandbox, network, services and demo');
 }
 
 /** Runs a program as an ordinary user with an empty home and no display. */
-async function onServer(place, text, args) {
+async function onServer(folder, text, args) {
   await step(text, async () => {
-    const home = mkdtempSync(path.join(place, 'server-'));
+    const home = mkdtempSync(path.join(folder, 'server-'));
     await run('chown', [testUser, home]);
     const asUser = ['-u', testUser, '--', 'env', '-i', `HOME=${home}`, `TMPDIR=${home}`, 'PATH=/usr/bin:/bin'];
     const { code } = await run('runuser', [...asUser, ...args], { cwd: home, stdio: ['ignore', 'inherit', 'inherit'] });
@@ -62,13 +62,13 @@ async function onServer(place, text, args) {
   });
 }
 
-async function onDesktop(place, text, args) {
+async function onDesktop(folder, text, args) {
   const { ELECTRON_RUN_AS_NODE: _, ...inherited } = process.env;
-  const environment = { ...inherited, XDG_CACHE_HOME: path.join(place, 'cache') };
+  const environment = { ...inherited, XDG_CACHE_HOME: path.join(folder, 'cache') };
   await step(
     text,
     async () => {
-      const code = await runOnDesktop(args, { place, environment, owned: [place], cwd: place });
+      const code = await runOnDesktop(args, { place: folder, environment, owned: [folder], cwd: folder });
       if (code !== 0) throw failed(`${text} ended with code ${code}`);
     },
     { silent: false },

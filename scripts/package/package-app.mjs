@@ -25,9 +25,9 @@ const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|blockmap|yml)$/;
 /** Targets that can be built without downloading anything. */
 const localTargets = { linux: ['dir', 'deb'], darwin: ['dir'], win32: ['dir'] };
 
-export async function packageApp(words) {
-  const check = words.includes('--check');
-  const asked = words.includes('--targets') ? words[words.indexOf('--targets') + 1]?.split(',') : undefined;
+export async function packageApp(args) {
+  const check = args.includes('--check');
+  const asked = args.includes('--targets') ? args[args.indexOf('--targets') + 1]?.split(',') : undefined;
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
   const signing = takeUpdateSigning(process.env, process.platform);
   // If the installed Electron is not the version in package.json, retry the official download. GitHub may be reachable now.

@@ -83,8 +83,8 @@ async function tryWindow(page) {
 }
 
 const userData = mkdtempSync(path.join(os.homedir() || os.tmpdir(), 'user-data-'));
-const words = [`--user-data-dir=${userData}`, '--password-store=gnome-libsecret', '--remote-debugging-port=0'];
-const app = spawn(command, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+const args = [`--user-data-dir=${userData}`, '--password-store=gnome-libsecret', '--remote-debugging-port=0'];
+const app = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'] });
 let messages = '';
 app.stderr.setEncoding('utf8').on('data', (text) => {
   messages = (messages + text).slice(-4000);

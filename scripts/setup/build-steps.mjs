@@ -146,10 +146,10 @@ function hashInputs(name) {
  * Lists the files at or below `place`, and follows symbolic links. All paths are relative to the project.
  * Returns an empty list if `place` does not exist.
  */
-export function filesUnder(place) {
-  const status = statSync(inProject(place), { throwIfNoEntry: false });
+export function filesUnder(folder) {
+  const status = statSync(inProject(folder), { throwIfNoEntry: false });
   if (status === undefined) return [];
-  return status.isDirectory() ? readdirSync(inProject(place)).flatMap((name) => filesUnder(path.join(place, name))) : [place];
+  return status.isDirectory() ? readdirSync(inProject(folder)).flatMap((name) => filesUnder(path.join(folder, name))) : [folder];
 }
 
 function sizeOf(file) {
@@ -162,6 +162,6 @@ function sizeOf(file) {
   }
 }
 
-function inProject(place) {
-  return path.join(projectRoot, place);
+function inProject(folder) {
+  return path.join(projectRoot, folder);
 }

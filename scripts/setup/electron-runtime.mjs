@@ -213,22 +213,22 @@ function settle(partial, runtime) {
 }
 
 function link(runtime) {
-  const place = path.join(electronPackage, 'dist');
+  const folder = path.join(electronPackage, 'dist');
   // path.txt marks the runtime as complete.
   const pathFile = path.join(electronPackage, 'path.txt');
   rmSync(pathFile, { force: true });
-  removeRuntime(place);
+  removeRuntime(folder);
   // Root sets up checkouts for other users, who cannot read root's cache.
-  if (process.getuid?.() === 0) cpSync(runtime, place, { recursive: true, verbatimSymlinks: true });
-  else symlinkSync(runtime, place, process.platform === 'win32' ? 'junction' : 'dir');
+  if (process.getuid?.() === 0) cpSync(runtime, folder, { recursive: true, verbatimSymlinks: true });
+  else symlinkSync(runtime, folder, process.platform === 'win32' ? 'junction' : 'dir');
   writeFileSync(pathFile, executableName());
 }
 
 /** Removes a folder with Electron's binaries. If `place` is a link, removes only the link and keeps the folder that it points to. */
-function removeRuntime(place) {
-  const status = lstatSync(place, { throwIfNoEntry: false });
+function removeRuntime(folder) {
+  const status = lstatSync(folder, { throwIfNoEntry: false });
   if (status === undefined) return;
-  rmSync(place, { recursive: !status.isSymbolicLink() });
+  rmSync(folder, { recursive: !status.isSymbolicLink() });
 }
 
 /** Removes partial downloads that were left when a set-up was killed. */

@@ -15,9 +15,9 @@ import { projectRoot } from './places.mjs';
 export function statesOf(files) {
   const places = new Set(files);
   // The loop also visits the folders that it adds.
-  for (const place of places) if (!path.isAbsolute(place)) places.add(path.dirname(place));
+  for (const folder of places) if (!path.isAbsolute(folder)) places.add(path.dirname(folder));
   places.delete('.');
-  return Object.fromEntries([...places].map((place) => [place, stateOf(place)]));
+  return Object.fromEntries([...places].map((folder) => [folder, stateOf(folder)]));
 }
 
 /** Returns the cached result, or undefined if there is none or one of its files has changed. */
@@ -25,7 +25,7 @@ export function readCached(cacheFile) {
   if (!existsSync(cacheFile)) return undefined;
   try {
     const { result, states } = JSON.parse(readFileSync(cacheFile, 'utf8'));
-    return Object.entries(states).every(([place, state]) => stateOf(place) === state) ? result : undefined;
+    return Object.entries(states).every(([folder, state]) => stateOf(folder) === state) ? result : undefined;
   } catch (error) {
     // A power failure can truncate the cache, and another user's cache can be private.
     if (error instanceof SyntaxError || isForbidden(error)) return undefined;
@@ -46,10 +46,10 @@ export function writeCached(cacheFile, result, states) {
   }
 }
 
-function stateOf(place) {
+function stateOf(folder) {
   try {
     // `path.resolve` would cost as much as the system call, and each command checks over a thousand files.
-    const { size, mtimeMs, ctimeMs } = statSync(path.isAbsolute(place) ? place : `${projectRoot}/${place}`);
+    const { size, mtimeMs, ctimeMs } = statSync(path.isAbsolute(folder) ? folder : `${projectRoot}/${folder}`);
     return `${size} ${mtimeMs} ${ctimeMs}`;
   } catch (error) {
     return error.code; // being missing or private is a state too

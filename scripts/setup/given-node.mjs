@@ -11,11 +11,11 @@ const MAJOR_MIN = 24;
  * `runElectronNode`.
  */
 export function takeNodeOption(args) {
-  const words = args.flatMap((word) => (word.startsWith('--node=') ? ['--node', word.slice('--node='.length)] : [word]));
-  const at = words.indexOf('--node');
+  const commandArgs = args.flatMap((word) => (word.startsWith('--node=') ? ['--node', word.slice('--node='.length)] : [word]));
+  const at = commandArgs.indexOf('--node');
   if (at === -1) return { args, runOnNode: undefined };
-  const node = inspectNode(words[at + 1] ?? '');
-  return { args: words.toSpliced(at, 2), runOnNode: (nodeArgs, options) => runOn(node, nodeArgs, options) };
+  const node = inspectNode(commandArgs[at + 1] ?? '');
+  return { args: commandArgs.toSpliced(at, 2), runOnNode: (nodeArgs, options) => runOn(node, nodeArgs, options) };
 }
 
 function inspectNode(program) {

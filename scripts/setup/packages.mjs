@@ -62,11 +62,11 @@ export function runNpm(args, options) {
 function compareWithLock() {
   const installed = JSON.parse(readFileSync(recordFile, 'utf8')).packages;
   const { '': _project, ...locked } = JSON.parse(readFileSync(lockFile, 'utf8')).packages;
-  const missing = Object.entries(locked).filter(([place, entry]) => !(place in installed) && isForHere(entry));
-  const changed = Object.entries(installed).filter(([place, { version, integrity }]) =>
-    place in locked ? locked[place].version !== version || locked[place].integrity !== integrity : !installed[place].optional,
+  const missing = Object.entries(locked).filter(([folder, entry]) => !(folder in installed) && isForHere(entry));
+  const changed = Object.entries(installed).filter(([folder, { version, integrity }]) =>
+    folder in locked ? locked[folder].version !== version || locked[folder].integrity !== integrity : !installed[folder].optional,
   );
-  return [...missing.map(([place]) => `missing: ${place}`), ...changed.map(([place]) => `differs from the lock file: ${place}`)];
+  return [...missing.map(([folder]) => `missing: ${folder}`), ...changed.map(([folder]) => `differs from the lock file: ${folder}`)];
 }
 
 /**

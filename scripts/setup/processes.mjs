@@ -86,8 +86,8 @@ function compileCache() {
  * Returns a `stdio` option that lets a child process inherit extra file descriptors. By default, a child inherits only 0, 1 and 2.
  * The extra descriptors are those that appear in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`.
  */
-export function descriptorsFor(words) {
-  const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));
+export function descriptorsFor(args) {
+  const named = [...args.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));
   const passed = [0, 1, 2, ...named.filter(isOpen)];
   return Array.from({ length: Math.max(...passed) + 1 }, (_, descriptor) => (passed.includes(descriptor) ? descriptor : 'ignore'));
 }

@@ -89,14 +89,14 @@ function needsCommand(what, command) {
   return new SetUpError(what, 'Nothing was run.', `Run this, then the same command again:\n  ${command}`);
 }
 
-function shellWords(words) {
-  return words.map((word) => (/^[\w.+-]+$/.test(word) ? word : `'${word}'`)).join(' ');
+function shellWords(args) {
+  return args.map((word) => (/^[\w.+-]+$/.test(word) ? word : `'${word}'`)).join(' ');
 }
 
 /** Runs apt-get and resolves to its exit code. If another program is installing packages, waits for that program and tries again. */
-export async function aptGet(words, env) {
+export async function aptGet(args, env) {
   for (let tries = 1; ; tries++) {
-    const { code, output } = await run('sh', ['-c', 'exec apt-get "$@" 2>&1', 'sh', ...words], {
+    const { code, output } = await run('sh', ['-c', 'exec apt-get "$@" 2>&1', 'sh', ...args], {
       env,
       stdio: ['ignore', 'pipe', 'inherit'],
     });

@@ -16,7 +16,7 @@ try {
   const { app, window } = running;
   app.context().setDefaultTimeout(isViewer ? 120_000 : 1_800_000);
   const answered = app.waitForEvent('window', { timeout: 0 }).then(async (secretWindow) => {
-    for (const place of [0, 1]) await secretWindow.locator('input').nth(place).fill(passphrase);
+    for (const index of [0, 1]) await secretWindow.locator('input').nth(index).fill(passphrase);
     await secretWindow.locator('button[type=submit]').click();
   });
   const [sample] = await Promise.all([trySample(window), answered]);

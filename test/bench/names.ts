@@ -56,9 +56,9 @@ async function addOwners(): Promise<void> {
 
 async function addListing(index: number, title: string): Promise<void> {
   const { account } = net.owner.keysOf(index);
-  const { proxies, place } = catalogueSources(net.owner, index);
+  const { proxies, deployment } = catalogueSources(net.owner, index);
   const salt = toHex(systemRandom.bytes(32));
-  const signed = await signListing(systemRandom, account, place, salt, {
+  const signed = await signListing(systemRandom, account, deployment, salt, {
     listingId: listingIdOf(account.address, salt),
     datasetId: salt,
     version: 1,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode } from '../../core/services/node/creation.ts';
 import { begin } from '../kit/commands/command-line.ts';
-import { typist } from '../kit/commands/typing-member.ts';
+import { jsonCli } from '../kit/commands/typing-member.ts';
 import { usageOf } from './feeds/usage.ts';
 import { figure } from './figures.ts';
 
@@ -15,19 +15,19 @@ const WARM_UP_SECONDS = 90;
 const SECONDS = 120;
 
 const passphrase = 'the passphrase of a benchmark';
-const types = typist({ passphrase });
+const cli = jsonCli({ passphrase });
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-rest-'));
 const programs: ReturnType<typeof begin>[] = [];
 
-function start(...words: string[]) {
-  const program = begin(words, { passphrase });
+function start(...args: string[]) {
+  const program = begin(args, { passphrase });
   programs.push(program);
   return program;
 }
 
 async function startNetwork() {
   const home = join(folder, 'net');
-  await types('network', 'create', '--home', home, '--first-port', '0');
+  await cli('network', 'create', '--home', home, '--first-port', '0');
   const program = start('network', 'start', '--home', home);
   await program.says('ready: ', SERVICES);
   return program;
@@ -46,10 +46,10 @@ async function startNode(name: string) {
 async function foundNodes() {
   const alder = await startNode('Alder');
   const birch = await startNode('Birch');
-  const { id } = await types('node', 'found', birch.address, '--no-wait', '--home', alder.home);
-  while ((await types('authorities', 'approve', '--home', birch.home)).length === 0) await delay(1000);
-  await types('authorities', 'approve', id, '--home', birch.home);
-  await types('node', 'found', birch.address, '--home', alder.home);
+  const { id } = await cli('node', 'found', birch.address, '--no-wait', '--home', alder.home);
+  while ((await cli('authorities', 'approve', '--home', birch.home)).length === 0) await delay(1000);
+  await cli('authorities', 'approve', id, '--home', birch.home);
+  await cli('node', 'found', birch.address, '--home', alder.home);
   return alder.program;
 }
 

@@ -84,7 +84,7 @@ async function deliveries(): Promise<void> {
 async function large(): Promise<void> {
   const path = join(net.folder, 'plant.csv');
   writePlantFile(path, rows, FILE_COLUMNS);
-  const columns = Array.from({ length: TABLE_COLUMNS }, (_, place) => place);
+  const columns = Array.from({ length: TABLE_COLUMNS }, (_, index) => index);
   const { datasetId } = await withSides(({ owner }) => owner.call('dataset.import', { path, columns, pseudonymIndex: 0 }));
 
   const measure = (kind: Kind) =>

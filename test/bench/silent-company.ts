@@ -24,8 +24,8 @@ const services: ReturnType<typeof begin>[] = [];
 
 /** Runs a command, and returns its JSON. A proposal that waits for approvals counts as a success. */
 async function run(line: string, home: string) {
-  const words = [...line.split(' '), line.startsWith('member ') ? '--network-home' : '--home', at(home), '--json'];
-  const { code, output, errors } = await vouchsafe(words, {
+  const args = [...line.split(' '), line.startsWith('member ') ? '--network-home' : '--home', at(home), '--json'];
+  const { code, output, errors } = await vouchsafe(args, {
     checkout: projectRoot,
     ...(!/^authorities (list|node)/.test(line) && { passphrase }),
   });
@@ -50,8 +50,8 @@ async function foundNetwork(): Promise<void> {
     addresses.push((await run(`authorities init --name ${name} --port 0`, name)).address);
     await start('pkg', at(`${name}/pkg`));
   }
-  const words = ['network', 'create', '--company', 'Alder', '--first-port', '0', '--founders', addresses.join(), '--home', at('Alder')];
-  const creation = begin(words, { passphrase });
+  const args = ['network', 'create', '--company', 'Alder', '--first-port', '0', '--founders', addresses.join(), '--home', at('Alder')];
+  const creation = begin(args, { passphrase });
   services.push(creation);
   await creation.says('Waiting for the approval');
   for (const name of ['Birch', 'Cedar']) await approve(name);

@@ -153,12 +153,12 @@ async function importLarge() {
 }
 
 function importFile(owner: Member, file: string): Promise<Measured<{ datasetId: string }>> {
-  return measure(() => owner.types('dataset', 'import', file));
+  return measure(() => owner.cli('dataset', 'import', file));
 }
 
 async function ask(buyer: Member, ...options: readonly string[]): Promise<string> {
   const conditions = ['--column', 'sensor 1', '--unit', 'bar', '--between', '0', '1000'];
-  return (await buyer.types('requirement', 'publish', ...conditions, '--price', '1', ...options)).requestId;
+  return (await buyer.cli('requirement', 'publish', ...conditions, '--price', '1', ...options)).requestId;
 }
 
 async function buy(buyer: Member, offerId: string): Promise<Measured[]> {
@@ -171,7 +171,7 @@ async function buy(buyer: Member, offerId: string): Promise<Measured[]> {
 function command(member: Member, words: string, ...ids: readonly string[]) {
   return step(
     words,
-    measure(() => member.types(...words.split(' '), ...ids)),
+    measure(() => member.cli(...words.split(' '), ...ids)),
   );
 }
 

@@ -10,7 +10,7 @@ import { keccak256 } from 'ethers';
 import type { Hex } from '../../core/base/bytes.ts';
 import { makeValidators } from '../kit/consensus/validators.ts';
 import { testWallet } from '../kit/ledger/ledger-network.ts';
-import { ask, type Member, statusOf, type ValidatorProcess, ValidatorProcesses } from '../soak/validator-processes.ts';
+import { ask, type SoakValidator, statusOf, type ValidatorProcess, ValidatorProcesses } from '../soak/validator-processes.ts';
 
 const groups = [3, 3, 3, 3];
 export const chainId = 7331;
@@ -131,7 +131,7 @@ export class MeasuredNetwork {
     for (const [index, transfer] of made.entries()) {
       await delay(Math.max(0, begunMs + (1_000 * index) / perSecond - performance.now()));
       sentMs.set(transfer.hash, performance.now());
-      sending.push(post((members[index % members.length] as Member).rpcUrl, [transfer]));
+      sending.push(post((members[index % members.length] as SoakValidator).rpcUrl, [transfer]));
     }
     await Promise.all(sending);
     await following.over;
@@ -190,7 +190,7 @@ export class MeasuredNetwork {
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,
-    { rpcUrl } = this.processes.members.at(-1) as Member,
+    { rpcUrl } = this.processes.members.at(-1) as SoakValidator,
   ): Promise<{ readonly over: Promise<number> }> {
     const first = Number(await ask<Hex>(rpcUrl, 'eth_blockNumber', [], patienceMs)) + 1;
     const follow = async (): Promise<number> => {

@@ -22,7 +22,7 @@ import {
   type Totals,
 } from '../../core/dataset/table/commitment.ts';
 import { KINDS, PACK_CELLS, SEGMENT_CELLS, TAG_LEAF } from '../../core/dataset/table/constants.ts';
-import { FIRST_MEASURE, factNames, placeOfFact } from '../../core/dataset/table/facts.ts';
+import { FIRST_MEASURE, factNames, indexOfFact } from '../../core/dataset/table/facts.ts';
 import { ceilDivide, floorDivide } from '../../core/dataset/table/integers.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from '../../core/proofs/conditions/encoding.ts';
 import { readingsProofs, requirementStatement } from '../../core/proofs/conditions/statements.ts';
@@ -88,7 +88,7 @@ export function commit(columns: readonly FilledColumn[], hash: FieldHash): Promi
 /** Returns the indices of the facts that exist for this kind of column. A fact is a statistic, such as the column's least value. */
 function placesOf({ description }: ColumnCommitment): readonly number[] {
   const kind = KINDS[Number(description.kind) - 1] as (typeof KINDS)[number];
-  return factNames(kind).map((name) => placeOfFact(kind, name) as number);
+  return factNames(kind).map((name) => indexOfFact(kind, name) as number);
 }
 
 /**
@@ -97,12 +97,12 @@ function placesOf({ description }: ColumnCommitment): readonly number[] {
  */
 export function slotFor(column: ColumnCommitment, claims: readonly (readonly [place: number, most: boolean, by?: bigint])[]): EncodedSlot {
   const { kind, quantity, numerator, denominator, shift } = column.description;
-  const exact = (place: number, most: boolean): bigint => {
-    const fact = column.facts[place] as bigint;
-    if (place < FIRST_MEASURE) return fact;
+  const exact = (index: number, most: boolean): bigint => {
+    const fact = column.facts[index] as bigint;
+    if (index < FIRST_MEASURE) return fact;
     return (most ? ceilDivide : floorDivide)(fact * numerator + shift, denominator);
   };
-  const encoded = claims.map(([place, most, by = 0n]): EncodedClaim => ({ fact: place, most, bound: exact(place, most) + by }));
+  const encoded = claims.map(([index, most, by = 0n]): EncodedClaim => ({ fact: index, most, bound: exact(index, most) + by }));
   return { kind: Number(kind), quantity, claims: eight(encoded) };
 }
 
@@ -125,7 +125,7 @@ function withInput(inputs: WitnessInputs, path: readonly (string | number)[], ch
 function withPart(part: WitnessInput, path: readonly number[], change: (old: bigint) => bigint): WitnessInput {
   const [index, ...rest] = path;
   if (index === undefined) return toField(change(part as bigint));
-  return (part as readonly WitnessInput[]).map((item, place) => (place === index ? withPart(item, rest, change) : item));
+  return (part as readonly WitnessInput[]).map((item, position) => (position === index ? withPart(item, rest, change) : item));
 }
 
 /** Statements about the columns of one dataset. */
@@ -157,11 +157,11 @@ class Scene {
   *bounds(): Generator<Case> {
     for (const position of USED) {
       const column = this.#column(position);
-      for (const place of placesOf(column)) {
+      for (const index of placesOf(column)) {
         for (const most of [false, true]) {
-          const ask = (by: bigint) => this.#inputs(this.#dataset, [slotFor(column, [[place, most, by]])], [position]);
-          yield this.#case(`column ${position}: the bound of fact ${place}`, true, ask(0n));
-          yield this.#case(`column ${position}: a bound beyond fact ${place}`, false, ask(most ? -1n : 1n));
+          const ask = (by: bigint) => this.#inputs(this.#dataset, [slotFor(column, [[index, most, by]])], [position]);
+          yield this.#case(`column ${position}: the bound of fact ${index}`, true, ask(0n));
+          yield this.#case(`column ${position}: a bound beyond fact ${index}`, false, ask(most ? -1n : 1n));
         }
       }
     }
@@ -193,7 +193,7 @@ class Scene {
 
   #facts(position: number, change: Readonly<Record<number, bigint>>, summary?: Partial<Summary>): WitnessInputs {
     return this.#lie(position, (column) => {
-      const facts = column.facts.map((fact, place) => change[place] ?? fact);
+      const facts = column.facts.map((fact, index) => change[index] ?? fact);
       if (summary === undefined || column.summary === null) return { facts };
       const forged = { ...column.summary, ...summary };
       return { facts, summary: forged, content: summaryHash(forged, this.#hash) };
@@ -210,18 +210,18 @@ class Scene {
     };
     for (const [position, places] of Object.entries(proved)) {
       const { facts } = this.#column(Number(position));
-      for (const place of places)
+      for (const index of places)
         for (const by of [-1n, 1n, 1_000_000n])
           yield refuse(
-            `column ${position}: fact ${place} moved by ${by}`,
-            this.#facts(Number(position), { [place]: (facts[place] as bigint) + by }),
+            `column ${position}: fact ${index} moved by ${by}`,
+            this.#facts(Number(position), { [index]: (facts[index] as bigint) + by }),
           );
     }
     const [time, , number, text] = this.#dataset.columns as [ColumnCommitment, ColumnCommitment, ColumnCommitment, ColumnCommitment];
-    const fact = (column: ColumnCommitment, place: number) => column.facts[place] as bigint;
-    for (const place of [3, 4, 5]) yield refuse(`a number column with a fact at index ${place}`, this.#facts(2, { [place]: 1n }));
-    for (const place of [5, 10, 15]) yield refuse(`a time column with a fact at index ${place}`, this.#facts(0, { [place]: 1n }));
-    for (const place of [6, 9, 15]) yield refuse(`a text column with a fact at index ${place}`, this.#facts(3, { [place]: 1n }));
+    const fact = (column: ColumnCommitment, index: number) => column.facts[index] as bigint;
+    for (const index of [3, 4, 5]) yield refuse(`a number column with a fact at index ${index}`, this.#facts(2, { [index]: 1n }));
+    for (const index of [5, 10, 15]) yield refuse(`a time column with a fact at index ${index}`, this.#facts(0, { [index]: 1n }));
+    for (const index of [6, 9, 15]) yield refuse(`a text column with a fact at index ${index}`, this.#facts(3, { [index]: 1n }));
     yield refuse('low1 above low5', this.#facts(2, { 8: fact(number, 9) + 1n }));
     yield refuse('a median above the greatest', this.#facts(2, { 11: fact(number, 7) + 1n }));
     yield refuse('more distinct times than values', this.#facts(0, { 3: fact(time, 0) + 1n }));
@@ -246,7 +246,7 @@ class Scene {
     const facts = (least: bigint, middle: bigint, greatest: bigint, down: bigint, up: bigint) => ({
       6: least,
       7: greatest,
-      ...Object.fromEntries([8, 9, 10, 11, 12, 13].map((place) => [place, middle])),
+      ...Object.fromEntries([8, 9, 10, 11, 12, 13].map((index) => [index, middle])),
       14: down,
       15: up,
     });
@@ -264,7 +264,7 @@ class Scene {
     yield invent(
       'a least reading near the order of the field',
       false,
-      Object.fromEntries([6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map((place) => [place, (number.facts[place] as bigint) - FAR])),
+      Object.fromEntries([6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map((index) => [index, (number.facts[index] as bigint) - FAR])),
       { least: (number.facts[6] as bigint) - FAR },
     );
     const none = { 0: 0n, 1: rows, 2: 1_000_000n, 3: 0n, 4: 0n, 7: time.facts[6] as bigint, 8: 0n, 9: 0n };

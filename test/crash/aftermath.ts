@@ -19,8 +19,8 @@ import type { Hex } from '../../core/base/bytes.ts';
 import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
 import { loadAllPurchases } from '../../core/services/member/buying/purchases/purchases.ts';
 import { datasets } from '../../core/services/member/data/datasets/datasets.ts';
-import type { Participant } from '../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../core/services/member/home/participant-home.ts';
 import { tradeTools } from '../../core/services/member/home/trade-tools.ts';
 import { sales } from '../../core/services/member/selling/offers/offers.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
@@ -67,10 +67,10 @@ export async function examineStories(
   const traces: Traces[] = [];
   try {
     for (const folder of stories) {
-      const owner = await openParticipant({ home: join(folder, 'owner'), lock: { passphrase } });
-      const consumer = await openParticipant({ home: join(folder, 'consumer'), lock: { passphrase } });
+      const owner = await unlockMemberHome({ home: join(folder, 'owner'), lock: { passphrase } });
+      const consumer = await unlockMemberHome({ home: join(folder, 'consumer'), lock: { passphrase } });
       try {
-        for (const participant of [owner, consumer]) await examineOutbox(participant, provider, found);
+        for (const openHome of [owner, consumer]) await examineOutbox(openHome, provider, found);
         traces.push(await examineTrade(network, basename(folder), owner, consumer, found));
       } finally {
         await consumer.close();
@@ -89,7 +89,7 @@ export async function examineStories(
 }
 
 /** Checks each transaction that a member's outbox remembers as final. It must be on the chain, in the block that the outbox states. */
-async function examineOutbox({ outbox }: Participant, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
+async function examineOutbox({ outbox }: OpenHome, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
   for (const { name, hash, blockNumber } of await outbox.finished()) {
     const receipt = await provider.getTransactionReceipt(hash);
     if (receipt?.status !== 1 || receipt.blockNumber !== blockNumber)
@@ -102,7 +102,7 @@ async function examineOutbox({ outbox }: Participant, provider: JsonRpcProvider,
  * Checks that the trade was paid once. In the story, the owner also tries to make a second offer. The buyer has exclusive use of the data,
  * so the second offer must not be on the chain.
  */
-async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
+async function examineTrade(network: Network, story: string, owner: OpenHome, consumer: OpenHome, found: Aftermath): Promise<Traces> {
   const allDatasets = await datasets(owner);
   const allOffers = await sales(owner);
   const allPurchases = await loadAllPurchases(consumer);
@@ -124,7 +124,7 @@ async function examineTrade(network: Network, story: string, owner: Participant,
     );
   await readTableDocument((await consumer.tables).receivedFiles(purchase.offerId));
   const buyer = consumer.keysOf(purchase.pseudonymIndex).account.address;
-  const identities = [datasetIdentity(network, dataset), receiverOf(tradeTools(consumer).place, buyer, BigInt(purchase.offerId))];
+  const identities = [datasetIdentity(network, dataset), receiverOf(tradeTools(consumer).deployment, buyer, BigInt(purchase.offerId))];
   return { identities, ciphertextHash: dataset.ciphertextHash };
 }
 

@@ -38,12 +38,12 @@ export async function crashFeeds(kills: number, seed: string, onNote: (text: str
       }
     };
     await Promise.all([writing(), killing()]);
-    const shown = () => buyer.types('subscription', 'show', subscriptionId);
+    const shown = () => buyer.cli('subscription', 'show', subscriptionId);
     await until('the budget is used up', async () => (await shown()).state === 'used-up' && rows().length >= bought * ROWS);
     const { spent, periods } = await shown();
     const paid = (periods as { state: string }[]).filter(({ state }) => state === 'paid').length;
-    const feed = await owner.types('feed', 'show', 'press');
-    const source = await owner.types('source', 'show', 'press');
+    const feed = await owner.cli('feed', 'show', 'press');
+    const source = await owner.cli('source', 'show', 'press');
     const times = new Set(rows().map((row) => row.split(',')[0]));
     const expected: [what: string, found: unknown, wanted: unknown][] = [
       ['the readings in the journal', Math.min(source.readings, 4 * ROWS * (bought + 2)), 4 * ROWS * (bought + 2)],

@@ -127,7 +127,7 @@ test('charts, figures and tables show large, tiny, negative and nearly equal num
     const drawn = await drawnTexts();
     await picture(app, `chart-${column}`);
     expect.soft(drawn).toContain(tick);
-    expect.soft(drawn.filter((text, place) => text.startsWith('cut') || drawn.indexOf(text) < place)).toEqual([]);
+    expect.soft(drawn.filter((text, index) => text.startsWith('cut') || drawn.indexOf(text) < index)).toEqual([]);
     expect.soft(await window.getByRole('table', { name: 'Statistics' }).innerText()).toContain(least);
   }
   expect.soft(await checkWindow(running, 'chart')).toEqual([]);

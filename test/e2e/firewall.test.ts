@@ -35,7 +35,7 @@ afterAll(async () => {
   await net.end();
 });
 
-const dot = (words: string) => running.window.getByRole('banner').getByRole('button', { name: `Valley: ${words}` });
+const dot = (text: string) => running.window.getByRole('banner').getByRole('button', { name: `Valley: ${text}` });
 const go = (path: string) => running.window.evaluate((hash) => location.assign(hash), `#${path}`);
 
 test('a newcomer learns which ports do not answer, and keeps the application', async () => {

@@ -69,9 +69,9 @@ async function read(name: string): Promise<void> {
     await picture(app, `free-${title}`);
   };
   await check(name);
-  for (const [place, tab] of (await window.getByRole('tablist').first().getByRole('tab').all()).slice(1).entries()) {
+  for (const [index, tab] of (await window.getByRole('tablist').first().getByRole('tab').all()).slice(1).entries()) {
     await tab.click();
-    await check(`${name}-tab-${place + 2}`);
+    await check(`${name}-tab-${index + 2}`);
   }
 }
 
@@ -89,9 +89,9 @@ async function readAll(who: string): Promise<string[]> {
       .getByRole('main')
       .getByRole('row')
       .filter({ has: window.getByRole('gridcell') });
-    for (let place = 0, count = await rows.count(); place < count; place++) {
-      await rows.nth(place).click();
-      await read(`${name}-${place + 1}`);
+    for (let index = 0, count = await rows.count(); index < count; index++) {
+      await rows.nth(index).click();
+      await read(`${name}-${index + 1}`);
       await link.first().click();
       await settled(window);
     }

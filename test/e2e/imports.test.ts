@@ -202,7 +202,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
 test('columns with equal names are told apart and renamed, and the preset repeats that', async () => {
   const { window } = running;
   const path = join(folder, 'inverter.csv');
-  const others = Array.from({ length: 12 }, (_, place) => `Voltage of string ${place + 1} (V)`);
+  const others = Array.from({ length: 12 }, (_, index) => `Voltage of string ${index + 1} (V)`);
   const lines = [0, 1, 2].map((row) => [`2026-01-01T0${row}:00Z`, 10 + row, 20 + row, 30 + row, ...others.map(() => 1230.25 + row)].join());
   writeFileSync(path, [['time', 'Power', 'Power', 'Power', ...others].join(), ...lines].join('\n'));
   const start = window.getByRole('button', { name: 'Import 3 rows' });

@@ -20,8 +20,8 @@ export async function start(): Promise<RunningApp> {
   return running;
 }
 
-export function says({ window }: RunningApp, words: string | RegExp, timeout = patience.timeout): Promise<void> {
-  return window.getByText(words, { exact: true }).first().waitFor({ timeout });
+export function says({ window }: RunningApp, text: string | RegExp, timeout = patience.timeout): Promise<void> {
+  return window.getByText(text, { exact: true }).first().waitFor({ timeout });
 }
 
 export async function expectGoodLayout(running: RunningApp, name: string): Promise<void> {
@@ -50,11 +50,11 @@ export async function runAuthority({ window }: RunningApp, company: string, host
 }
 
 /** Checks that the waiting proposal contains the text `words`, and approves it. Exactly one proposal must be waiting. */
-export async function approveProposal({ window }: RunningApp, words: string | RegExp): Promise<void> {
+export async function approveProposal({ window }: RunningApp, text: string | RegExp): Promise<void> {
   const { open, agree } = handsAt(window);
   await open('Authorities');
-  await window.locator('section', { hasText: words }).getByRole('button', { name: 'Approve', exact: true }).click();
-  await window.getByRole('dialog').getByText(words).waitFor();
+  await window.locator('section', { hasText: text }).getByRole('button', { name: 'Approve', exact: true }).click();
+  await window.getByRole('dialog').getByText(text).waitFor();
   await agree('Approve');
   await window.getByRole('dialog').waitFor({ state: 'detached' });
 }

@@ -36,7 +36,7 @@ afterAll(async () => {
 /** Returns an invitation whose network file leads through the firewalls, which count the connections. */
 async function invite(invitee: string) {
   const path = join(folder, `${invitee}.vouchsafe-invitation`);
-  await memberAt(home, { passphrase }).types('node', 'invite', '--for', invitee, '--sender', 'Maker GmbH', '--out', path);
+  await memberAt(home, { passphrase }).cli('node', 'invite', '--for', invitee, '--sender', 'Maker GmbH', '--out', path);
   const { admission, from } = readJoiningFile(readFileSync(path, 'utf8'));
   if (admission === undefined) throw new Error('the invitation has no admission');
   writeFileSync(path, networkInvitationText({ admission, from, invitee, network: net.networkFile }));

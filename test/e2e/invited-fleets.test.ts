@@ -320,7 +320,7 @@ test('a gateway counts as a second use of the invitation until the app signs it,
   await pick('More for all machines', 'Sign the file for Hall 2');
   await sees(customer, /^Saved\. Move the file to Hall 2/);
   await picture(customer, 'invited-gateway');
-  expect(await gateway.types('fleet', 'supply', signed)).toMatchObject({ state: 'bound' });
+  expect(await gateway.cli('fleet', 'supply', signed)).toMatchObject({ state: 'bound' });
 
   await pick('More for press1', 'End');
   await picture(customer, 'invited-end');

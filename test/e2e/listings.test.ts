@@ -18,8 +18,8 @@ let running: RunningApp;
 let hands: ReturnType<typeof handsAt>;
 const faults: string[] = [];
 const check = async (name: string) => void faults.push(...(await checkWindow(running, `listings-${name}`)));
-const text = (words: string | RegExp) => running.window.getByRole('main').getByText(words).first();
-const sees = (words: string | RegExp) => text(words).waitFor(patient);
+const text = (text: string | RegExp) => running.window.getByRole('main').getByText(text).first();
+const sees = (label: string | RegExp) => text(label).waitFor(patient);
 const dialog = () => running.window.getByRole('dialog');
 const buyersView = () => running.window.getByRole('region', { name: 'What buyers see' });
 
@@ -86,8 +86,7 @@ test('an owner shares a dataset for free, and a buyer gets it after agreeing to 
   await sees('does not meet the conditions');
   await check('price-refused');
   await atMost.fill('200');
-  for (const words of ['Free', 'The heat of our oven.', 'between 60 and 200', 'Owner’s text'])
-    await buyersView().getByText(words).waitFor();
+  for (const text of ['Free', 'The heat of our oven.', 'between 60 and 200', 'Owner’s text']) await buyersView().getByText(text).waitFor();
   await hands.press('Publish');
   await hands.button('Stop selling').waitFor(patient);
   await openAsBuyer(/Mill oven.*Free/);
@@ -109,7 +108,7 @@ test('an owner shares a dataset for free, and a buyer gets it after agreeing to 
 test('a price is all that a sale needs, and a buyer finds its chart by the quantity', async () => {
   const { app, window } = running;
   const path = join(newFolder(), 'line.csv');
-  const drives = Array.from({ length: 12 }, (_, place) => place + 1);
+  const drives = Array.from({ length: 12 }, (_, index) => index + 1);
   const cells = (row: number) => drives.map((drive) => (40 + 9 * Math.sin(row / 60 + drive) + (row % 7)).toFixed(1));
   const rows = Array.from({ length: 1000 }, (_, row) => [new Date(Date.UTC(2025, 4, 1, 0, row)).toISOString(), 0, ...cells(row)]);
   writeFileSync(path, [['time', 'Fault', ...drives.map((drive) => `Drive ${drive} (kW)`)], ...rows].join('\n'));

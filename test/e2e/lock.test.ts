@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RequirementWordsView } from '../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../core/operations/requests.ts';
 import type { ChannelName, RequestOf } from '../../electron/ipc-contract.ts';
 import type { ServiceKind } from '../../electron/views.ts';
 import { sharePlan } from '../kit/feeds/share-plan.ts';
@@ -282,7 +282,7 @@ const feed: RequestOf<'feed.add'> = {
   checkOnDelivery: true,
   admits: 'all',
 };
-const words: RequirementWordsView = { version: 2, slots: [{ asks: 'a', kind: 'text', claims: [] }], keywords: [] };
+const words: RequirementDescriptionView = { version: 2, slots: [{ asks: 'a', kind: 'text', claims: [] }], keywords: [] };
 
 /** One request for each IPC channel that involves user data. The app must refuse all of them while it is locked. */
 const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock.${string}` | 'file.dropped'>]: RequestOf<Name> } = {

@@ -27,8 +27,8 @@ let datasetId: string;
 let link: string;
 const faults: string[] = [];
 const check = async (name: string) => void faults.push(...(await checkWindow(running, `locked-sales-${name}`)));
-const text = (words: string | RegExp) => running.window.getByRole('main').getByText(words).first();
-const sees = (words: string | RegExp) => text(words).waitFor(patient);
+const text = (text: string | RegExp) => running.window.getByRole('main').getByText(text).first();
+const sees = (label: string | RegExp) => text(label).waitFor(patient);
 const listings = async () => (await ask(running.window, 'listing.mine', { datasetId })).items;
 const shares = () => ask(running.window, 'share.list', { inDelegate: true });
 
@@ -55,10 +55,10 @@ beforeAll(async () => {
   const networkId = String((await ask(window, 'app.get', {})).networks[0]?.id);
   await willSaveTo(app, join(folder, 'network.json'));
   await ask(window, 'ownNetwork.saveFile', { networkId });
-  const { applicationId } = await buyer.types('join', '--network', join(folder, 'network.json'), '--name', 'Maker');
+  const { applicationId } = await buyer.cli('join', '--network', join(folder, 'network.json'), '--name', 'Maker');
   await makeOpeningCheap(buyer.home, passphrase);
   await ask(window, 'ownNetwork.decide', { networkId, applicationId, outcome: 'approve', reason: '' });
-  const { pseudonyms } = await buyer.types('identity', 'enrol', '--count', '1');
+  const { pseudonyms } = await buyer.cli('identity', 'enrol', '--count', '1');
   await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0].address, amount: String(10n ** 19n) });
 }, 900_000);
 afterAll(() => running.close());
@@ -75,12 +75,12 @@ test('a new listing keeps delivering by default, and can be both unlisted and ap
   await sees('Keeps delivering');
   await sees('Members with the link whom I approve');
   link = String((await listings())[0]?.priced.link);
-  const { requestId } = await buyer.types('catalogue', 'buy', link, '--price', '2', '--wait', '0');
+  const { requestId } = await buyer.cli('catalogue', 'buy', link, '--price', '2', '--wait', '0');
   await hands.button('Refuse').click(patient);
   await sees('Refused');
   await hands.button('Approve').scrollIntoViewIfNeeded();
   await check('refused');
-  await buyer.types('catalogue', 'cancel', requestId);
+  await buyer.cli('catalogue', 'cancel', requestId);
   await hands.press('Approve');
   await hands.button('Refuse').waitFor();
 });
@@ -89,7 +89,7 @@ test('the lock screen names what runs and what waits, and offers to continue aft
   const { app, window } = running;
   await willSaveTo(app, invitation);
   expect(await ask(window, 'share.add', { datasetId, with: 'Maker', inDelegate: true })).toMatchObject({ datasetId, inDelegate: true });
-  await buyer.types('share', 'accept', invitation);
+  await buyer.cli('share', 'accept', invitation);
   await ask(window, 'lock.lock', {});
   await sees('The lock does not stop your 1 listing and 1 share.');
   await sees('Waiting until you unlock: 1 approval');
@@ -106,21 +106,21 @@ test("after a restart, the locked app runs the network and sells, without any pe
   const state = () => ask(window, 'app.get', {});
   await until('the network', state, ({ networks }) => networks[0]?.state === 'running', patient.timeout);
   await sees('The lock does not stop your 1 listing');
-  expect(await buyer.types('catalogue', 'buy', link, '--price', '2', '--wait', '600')).toMatchObject({ order: 'paid' });
+  expect(await buyer.cli('catalogue', 'buy', link, '--price', '2', '--wait', '600')).toMatchObject({ order: 'paid' });
   expect([(await state()).lock, await pidsOf(app, 'vault'), await pidsOf(app, 'operator')]).toEqual(['locked', [], []]);
 });
 
 test('a confirmed partner gets a sealed share while the app is locked', async () => {
   const { app, window } = running;
-  const [{ shareId, code }] = await buyer.types('share', 'list');
+  const [{ shareId, code }] = await buyer.cli('share', 'list');
   await ask(window, 'lock.unlock', {});
   await ask(window, 'share.confirm', { shareId, code, inDelegate: true });
   await ask(window, 'lock.lock', {});
   await expect.poll(() => pidsOf(app, 'vault'), patient).toEqual([]);
   // The owner may have answered the first request before the lock, so the partner asks again.
-  await buyer.types('share', 'leave', shareId);
+  await buyer.cli('share', 'leave', shareId);
   const into = newFolder();
-  const accepted = await buyer.types('share', 'accept', invitation, '--into', into, '--wait', '180');
+  const accepted = await buyer.cli('share', 'accept', invitation, '--into', into, '--wait', '180');
   expect(accepted).toMatchObject({ state: 'delivered', sealed: true, readers: { level: 'partners' } });
   expect(readdirSync(into).map((name) => readFileSync(join(into, name), 'utf8'))).toContainEqual(expect.stringContaining('88.25'));
   expect(await pidsOf(app, 'vault')).toEqual([]);

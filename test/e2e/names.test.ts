@@ -20,12 +20,12 @@ const MIXED = 'C\u0430rl Insurance';
 let running: SampleApp;
 let hands: ReturnType<typeof handsAt>;
 const dialog = () => running.window.getByRole('dialog');
-const text = (words: string) => running.window.getByText(words).filter({ visible: true }).last();
-const sees = (words: string) => text(words).waitFor(patient);
+const text = (text: string) => running.window.getByText(text).filter({ visible: true }).last();
+const sees = (label: string) => text(label).waitFor(patient);
 
-async function check(name: string, words: string): Promise<void> {
-  await sees(words);
-  await text(words).evaluate((element) => element.scrollIntoView({ block: 'center' }));
+async function check(name: string, label: string): Promise<void> {
+  await sees(label);
+  await text(label).evaluate((element) => element.scrollIntoView({ block: 'center' }));
   expect.soft(await checkWindow(running, `names-${name}`)).toEqual([]);
 }
 

@@ -51,7 +51,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await bilingualPicture(running, `newcomer-${screen}`);
   };
   const guide = window.getByRole('region', { name: 'Your first trade' });
-  const waitForText = (words: string) => guide.getByText(words).waitFor({ timeout: PATIENCE_MS });
+  const waitForText = (text: string) => guide.getByText(text).waitFor({ timeout: PATIENCE_MS });
 
   await step('Try with sample data', async () => {
     await window.getByRole('button', { name: /^Try with sample data/ }).click();

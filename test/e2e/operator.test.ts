@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { startService } from '../../core/services/launch/service-home.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../core/services/member/home/participant-home.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
@@ -49,7 +49,7 @@ describe('an operator', () => {
     }, route);
     await settled(running.window);
   }
-  const says = (window: Page, words: string) => window.getByText(words, { exact: true }).first().waitFor({ timeout: 120_000 });
+  const says = (window: Page, text: string) => window.getByText(text, { exact: true }).first().waitFor({ timeout: 120_000 });
   /** Sends coins, which succeeds only if the network finalises a block. */
   async function giveCoins(): Promise<void> {
     const { pseudonyms } = await ask(running.window, 'identity.get', {});
@@ -88,13 +88,13 @@ describe('an operator', () => {
   });
 
   test('sends the starting coins as soon as an approved member has enrolled', async () => {
-    const { participant } = await createParticipant({
+    const { openHome } = await createMemberHome({
       home: join(newFolder(), 'bea'),
       lock: { key: new Uint8Array(32).fill(7) },
       networkFile: readFileSync(join(running.userData, 'networks', networkId, 'network.json'), 'utf8'),
     });
-    onTestFinished(() => participant.close());
-    await participant.membership.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
+    onTestFinished(() => openHome.close());
+    await openHome.membership.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
     await hands.open('Overview');
     await hands.press('Review');
     await says(running.window, 'Your turn');
@@ -102,8 +102,8 @@ describe('an operator', () => {
     await hands.choose(/Bea Brandt/);
     await hands.press('Approve');
     await running.window.getByText('The member’s program finishes joining').waitFor();
-    await participant.membership.enrol(1);
-    const balance = () => participant.coins(participant.keysOf(0).account.address);
+    await openHome.membership.enrol(1);
+    const balance = () => openHome.coins(openHome.keysOf(0).account.address);
     await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
   });
 
@@ -124,9 +124,9 @@ describe('an operator', () => {
       return readJoiningFile(readFileSync(file, 'utf8'));
     }
     async function applyAs(name: string, { network: networkFile, admission }: JoiningFile) {
-      const { participant } = await createParticipant({ home: join(folder, name), lock: { key: new Uint8Array(32).fill(7) }, networkFile });
-      const applying = participant.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
-      return (await applying.finally(() => participant.close())).state;
+      const { openHome } = await createMemberHome({ home: join(folder, name), lock: { key: new Uint8Array(32).fill(7) }, networkFile });
+      const applying = openHome.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
+      return (await applying.finally(() => openHome.close())).state;
     }
     await hands.become('Operator');
     await hands.open('Members');

@@ -362,7 +362,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
     .getByRole('grid')
     .getByRole('row')
     .evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON() as DOMRect));
-  expect(boxes.slice(1).filter(({ top }, place) => Math.abs(top - (boxes[place]?.bottom ?? 0)) > 1.5)).toEqual([]);
+  expect(boxes.slice(1).filter(({ top }, index) => Math.abs(top - (boxes[index]?.bottom ?? 0)) > 1.5)).toEqual([]);
 
   await hands.choose(/^Plant/);
   await hands.press('See open requests');

@@ -15,10 +15,10 @@ const passphrase = 'four words for a gateway';
 let running: SampleApp;
 let hands: ReturnType<typeof handsAt>;
 let folder: string;
-const text = (words: string) => running.window.getByText(words).filter({ visible: true }).last();
+const text = (text: string) => running.window.getByText(text).filter({ visible: true }).last();
 
-async function check(name: string, words: string): Promise<void> {
-  await text(words).evaluate((element) => element.scrollIntoView({ block: 'center' }));
+async function check(name: string, label: string): Promise<void> {
+  await text(label).evaluate((element) => element.scrollIntoView({ block: 'center' }));
   expect.soft(await checkWindow(running, `roles-${name}`)).toEqual([]);
 }
 
@@ -42,7 +42,7 @@ test("the app saves a gateway's home, and asks for its name", async () => {
   await check('saved', 'Other computers cannot reach this network');
   expect(readFileSync(join(folder, 'hall', 'README.txt'), 'utf8')).toContain('vouchsafe run --home .');
   await hands.agree('Done');
-  await memberAt(join(folder, 'hall'), { passphrase }).types('status');
+  await memberAt(join(folder, 'hall'), { passphrase }).cli('status');
   await hands.press('Give it your company’s name');
   await text('I understand').click();
   await hands.agree('Ask for this name');
@@ -57,7 +57,7 @@ test('a link offers the missing role, and then opens its screen', async () => {
   await hands.press('Ask for the role');
   await text('Add the buyer’s role').waitFor({ state: 'detached' });
   await running.window.getByRole('heading', { name: 'Catalogue', exact: true }).waitFor();
-  expect(await memberAt(join(folder, 'hall'), { passphrase }).types('identity', 'show')).toMatchObject({ roles: ['owner', 'consumer'] });
+  expect(await memberAt(join(folder, 'hall'), { passphrase }).cli('identity', 'show')).toMatchObject({ roles: ['owner', 'consumer'] });
   await hands.become('Carl');
   await hands.open('Settings');
   await hands.open('Identity and coins');
@@ -70,9 +70,9 @@ test("the settings show a gateway's deliveries", async () => {
   await hands.open('Catalogue');
   await hands.row(/2,000 rows/).waitFor({ timeout: 600_000 });
   await hands.become('Ada');
-  const { types } = memberAt(join(folder, 'hall'), { passphrase });
-  const { listingId, terms } = (await types('catalogue', 'list')).find(({ datasetId }: { datasetId: string | null }) => datasetId !== null);
-  await types('catalogue', 'buy', listingId, '--wait', '600', ...(terms ? ['--terms', terms] : []));
+  const { cli } = memberAt(join(folder, 'hall'), { passphrase });
+  const { listingId, terms } = (await cli('catalogue', 'list')).find(({ datasetId }: { datasetId: string | null }) => datasetId !== null);
+  await cli('catalogue', 'buy', listingId, '--wait', '600', ...(terms ? ['--terms', terms] : []));
   await hands.open('Settings');
   await hands.open('Identity and coins');
   await check('deliveries', 'Last deliveries');
@@ -83,11 +83,11 @@ test('the operator refuses and then approves the role of a member on the command
   const file = join(folder, 'network.json');
   await willSaveTo(running.app, file);
   await ask(running.window, 'ownNetwork.saveFile', { networkId });
-  const { types } = memberAt(join(folder, 'maker'), { passphrase });
-  const { applicationId } = await types('join', '--network', file, '--name', 'Maker', '--roles', 'owner');
+  const { cli } = memberAt(join(folder, 'maker'), { passphrase });
+  const { applicationId } = await cli('join', '--network', file, '--name', 'Maker', '--roles', 'owner');
   await ask(running.window, 'ownNetwork.decide', { networkId, applicationId, outcome: 'approve', reason: '' });
-  await types('identity', 'enrol', '--count', '1');
-  await types('identity', 'add-role', 'buyer');
+  await cli('identity', 'enrol', '--count', '1');
+  await cli('identity', 'add-role', 'buyer');
   await hands.become('Operator');
   await hands.press('Review');
   await hands.choose(/Maker.*Asks for a role/);
@@ -97,5 +97,5 @@ test('the operator refuses and then approves the role of a member on the command
   await text('You have refused this role').waitFor();
   await hands.press('Approve the role');
   await text('Asks for the buyer’s role').waitFor({ state: 'detached' });
-  expect(await types('identity', 'add-role', 'buyer')).toMatchObject({ state: 'added' });
+  expect(await cli('identity', 'add-role', 'buyer')).toMatchObject({ state: 'added' });
 });

@@ -32,18 +32,18 @@ export async function sellPresses(window: Page, units: readonly string[]): Promi
   const [port = 0] = await freePorts(1);
   const source = await ask(window, 'source.add', { name: 'Presses', url: `influx://127.0.0.1:${port}` });
   const lines = Array.from({ length: 13 }, (_, step) => {
-    const fields = units.map((_, place) => `oil${place}=${50 + 5 * place + (step % 4)}.5`);
+    const fields = units.map((_, index) => `oil${index}=${50 + 5 * index + (step % 4)}.5`);
     return `press ${fields.join(',')},force=${100 + step} ${(firstMs + step * STEP_MS) / 1000}`;
   });
   await sendLines({ port, token: source?.token ?? '' }, lines.join('\n'));
   const links: string[] = [];
-  for (const [place, unit] of units.entries()) {
+  for (const [index, unit] of units.entries()) {
     const feed = await ask(window, 'feed.add', {
       ...templateChoice(templateWith(unit)),
-      name: `Press ${place + 1}`,
+      name: `Press ${index + 1}`,
       source: 'Presses',
       columns: [
-        { series: `press.oil${place}`, title: 'Oil', unit },
+        { series: `press.oil${index}`, title: 'Oil', unit },
         { series: 'press.force', title: 'Force', unit: 'kN' },
       ],
       price: String(PRICE),

@@ -44,8 +44,8 @@ export async function confirmNewPhrase(app: ElectronApplication): Promise<string
   await fields.first().waitFor();
   for (const field of await fields.all()) {
     const label = (await field.evaluate((input) => (input as HTMLInputElement).labels?.[0]?.textContent)) ?? '';
-    const place = Number(/\d+/.exec(label)?.[0]);
-    await field.fill(words[place - 1] as string);
+    const index = Number(/\d+/.exec(label)?.[0]);
+    await field.fill(words[index - 1] as string);
   }
   await answered(page, () => page.getByRole('button', { name: 'Confirm' }).click());
   return words.join(' ');

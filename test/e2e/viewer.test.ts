@@ -180,7 +180,7 @@ test('nine panels keep their axis in sight, scrolling keeps the zoom, and anothe
   const importYear = async (year: number) => {
     const rows = Array.from({ length: 240 }, (_, hour) => [
       new Date(Date.UTC(year, 2, 2, hour)).toISOString(),
-      ...names.map((_name, place) => (hour % 20 === 7 ? -9999 : year - 2000 + ((hour + place) % 24))),
+      ...names.map((_name, index) => (hour % 20 === 7 ? -9999 : year - 2000 + ((hour + index) % 24))),
     ]);
     const path = join(folder, `${year}.csv`);
     writeFileSync(path, [['time', ...names], ...rows].join('\n'));

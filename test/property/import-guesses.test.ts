@@ -99,11 +99,11 @@ function smallLines({ mark: [, good, bad], rows }: { mark: readonly string[]; ro
 
 test('adding one row with an unknown status changes no other row', async () => {
   await fc.assert(
-    fc.asyncProperty(smallFile, unknownCode, fc.constantFrom(0, 73, 500, -4), fc.nat(8), async (file, code, value, place) => {
+    fc.asyncProperty(smallFile, unknownCode, fc.constantFrom(0, 73, 500, -4), fc.nat(8), async (file, code, value, index) => {
       const header = `Time,${file.header},${file.mark[0]}`;
       const lines = smallLines(file);
-      const seconds = START + 60 * place - 30;
-      const added = await read(header, lines.toSpliced(place, 0, `${iso(seconds)},${value},${code}`));
+      const seconds = START + 60 * index - 30;
+      const added = await read(header, lines.toSpliced(index, 0, `${iso(seconds)},${value},${code}`));
       expect(added.readings.filter((reading) => !reading.includes(` ${seconds} `))).toEqual((await read(header, lines)).readings);
     }),
     { numRuns: 300 },

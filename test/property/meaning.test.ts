@@ -212,7 +212,7 @@ test.each([...Object.keys(fileWriters).entries()])(
     const property = fc.asyncProperty(measuredTable, async (table) => {
       const sale = await sell(table, fileName);
       checkLosses(sale, table);
-      for (const [place, column] of table.measured.entries()) checkTrial(column, place + 1, sale);
+      for (const [index, column] of table.measured.entries()) checkTrial(column, index + 1, sale);
       const offered = table.measured.filter(({ unit }) => unit !== null);
       await Promise.all(
         exportFormats.flatMap((format) => [checkExport(table, sale, format, []), checkExport(table, sale, format, offered)]),

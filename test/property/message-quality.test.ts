@@ -36,9 +36,9 @@ test('one message with an unknown status changes no other reading', () => {
     plausible,
     unknownMarks,
     fc.nat(),
-    ([field, key, good, bad], marked, value, mark, place) => {
+    ([field, key, good, bad], marked, value, mark, index) => {
       const stream = marked.map(([each, isGood]) => [each, isGood ? good : bad] as const);
-      const at = place % (stream.length + 1);
+      const at = index % (stream.length + 1);
       // Among several values and before any code, such a number is a percentage, and its message an ordinary reading.
       const isPercentage = field === 'heat' && (mark === 50 || mark === 77);
       fc.pre(!isPercentage || marked.slice(0, at).some(([, isGood]) => isGood));

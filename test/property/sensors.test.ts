@@ -11,11 +11,11 @@ interface Parts {
 }
 
 const capital = (word: string) => word.charAt(0).toUpperCase() + word.slice(1);
-const spellings: ((words: string[]) => string)[] = [
-  (words) => words.join('_'),
-  (words) => words.join('-').toUpperCase(),
-  (words) => words.map(capital).join(''),
-  (words) => words.map((word, at) => (at === 0 ? word : capital(word))).join(''),
+const spellings: ((args: string[]) => string)[] = [
+  (args) => args.join('_'),
+  (args) => args.join('-').toUpperCase(),
+  (args) => args.map(capital).join(''),
+  (args) => args.map((word, at) => (at === 0 ? word : capital(word))).join(''),
 ];
 const flat = ({ label, time, value }: Parts) => ({ ...label, ...time, ...value });
 /** A layout makes messages of the readings that are sent together. */

@@ -16,7 +16,7 @@ import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import { createGenesisDocument } from '../../core/ledger/genesis.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../core/ledger/ledger-store.ts';
-import { ledgerCommon, rememberingDecoder, transactionDecoder } from '../../core/ledger/transaction.ts';
+import { cachingDecoder, ledgerCommon, transactionDecoder } from '../../core/ledger/transaction.ts';
 import { memoryStore, testWallet } from '../kit/ledger/ledger-network.ts';
 
 const seed = 20_261_217;
@@ -50,7 +50,7 @@ interface Shared {
 
 async function sharing(): Promise<Shared> {
   const crypto = await loadLedgerCrypto();
-  const decode = rememberingDecoder(transactionDecoder(ledgerCommon(chainId, crypto)), crypto.keccak256);
+  const decode = cachingDecoder(transactionDecoder(ledgerCommon(chainId, crypto)), crypto.keccak256);
   return { blocks: new ProposedBlocks(crypto.keccak256), decode };
 }
 

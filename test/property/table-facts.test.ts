@@ -58,7 +58,7 @@ function plainFacts({ kind, decimals, cells }: FilledColumn): bigint[] {
   const empty = rows - BigInt(n);
   const counts = [BigInt(n), empty, round(1_000_000n * empty, rows, true)];
   const integers = (present as bigint[]).toSorted(ascending);
-  const at = (place: number): bigint => integers[Math.floor(place)] as bigint;
+  const at = (index: number): bigint => integers[Math.floor(index)] as bigint;
   if (kind === 'number') {
     const one = Math.floor((n - 1) / 100);
     const five = Math.floor((n - 1) / 20);

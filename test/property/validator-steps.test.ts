@@ -105,8 +105,8 @@ describe('the steps', () => {
   test('survive the outage of any company if the first layout does, and give none a quorum', () => {
     const companies = fc.shuffledSubarray([...'abcdefg'], { minLength: 2 });
     fc.assert(
-      fc.property(companies, fc.nat(), fc.constantFrom('joins', 'leaves', 'succeeds'), (from, place, kind) => {
-        const to = from.toSpliced(place % from.length, kind === 'joins' ? 0 : 1, ...(kind === 'leaves' ? [] : ['z']));
+      fc.property(companies, fc.nat(), fc.constantFrom('joins', 'leaves', 'succeeds'), (from, index, kind) => {
+        const to = from.toSpliced(index % from.length, kind === 'joins' ? 0 : 1, ...(kind === 'leaves' ? [] : ['z']));
         fc.pre(layoutChangeFault(from.length, to.length) === null);
         for (const list of checkedSteps(layoutOf(from.join('')), layoutOf(to.join(''))))
           for (const company of [...from, 'z']) {

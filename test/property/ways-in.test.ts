@@ -44,7 +44,7 @@ type Rows = (string | number)[][];
 
 /** The thousands of a good value say whose it is. A bad value is 0.25. */
 function samplesOf({ machines, tags, fates, codes, staggerMs }: Plant) {
-  const sensors = machines.flatMap((machine, place) => tags.map((tag) => ({ ...tag, machine, delayMs: place * staggerMs })));
+  const sensors = machines.flatMap((machine, index) => tags.map((tag) => ({ ...tag, machine, delayMs: index * staggerMs })));
   return [...Array(MINUTES).keys()].flatMap((minute) =>
     sensors.flatMap((each, sensor) => {
       const fate = minute === 0 ? 2 : fates[9 * minute + sensor];

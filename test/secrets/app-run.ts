@@ -170,23 +170,23 @@ class AppRun {
 
   /** Creates a profile with a new phrase, and dumps all memory while the phrase is on screen. */
   async #ownerWithNewPhrase(networkId: string) {
-    let words: string[] = [];
+    let args: string[] = [];
     const { profileId } = await this.#responding(
       () => ask(this.#app.window, 'profile.create', { ...this.#person('owner', networkId), restore: false }),
       async (secretWindow) => {
         await secretWindow.locator('ol li').nth(23).waitFor();
-        words = (await secretWindow.locator('ol li').allTextContents()).map((text) => text.replace(/^\d+/, ''));
+        args = (await secretWindow.locator('ol li').allTextContents()).map((text) => text.replace(/^\d+/, ''));
         await this.#copyMemories('the phrase is shown');
         await submit(secretWindow);
         for (const field of await fieldsOf(secretWindow, 3)) {
-          const place = Number(/\d+/.exec(await labelOf(field))?.[0]);
-          await field.fill(words[place - 1] as string);
+          const index = Number(/\d+/.exec(await labelOf(field))?.[0]);
+          await field.fill(args[index - 1] as string);
         }
         await submit(secretWindow);
       },
     );
     this.#roles.set(profileId, 'owner');
-    return { id: profileId, phrase: words.join(' ') };
+    return { id: profileId, phrase: args.join(' ') };
   }
 
   /** Creates a profile by typing a recovery phrase, as a returning user would. The PKG's operator then approves the application. */
@@ -197,7 +197,7 @@ class AppRun {
       () => ask(window, 'profile.create', { ...this.#person('consumer', networkId), restore: true }),
       async (secretWindow) => {
         const fields = await fieldsOf(secretWindow, 24);
-        for (const [place, word] of phrase.split(' ').entries()) await fields[place]?.fill(word);
+        for (const [index, word] of phrase.split(' ').entries()) await fields[index]?.fill(word);
         await submit(secretWindow);
       },
     );

@@ -191,8 +191,8 @@ interface StoredGrant {
 }
 
 async function keysOfPhrase(who: string, phrase: string): Promise<Secret[]> {
-  const words = phrase.split(' ');
-  const rows = Array.from({ length: words.length - wordsInARow + 1 }, (_, first) => words.slice(first, first + wordsInARow));
+  const args = phrase.split(' ');
+  const rows = Array.from({ length: args.length - wordsInARow + 1 }, (_, first) => args.slice(first, first + wordsInARow));
   const seed = await seedOfPhrase(phrase);
   const { account, requestKey, messageKey } = pseudonymKeys(seed, 0);
   return [

@@ -11,7 +11,7 @@ import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
 import { ready, spawnService } from '../../core/demo/service-processes.ts';
 import { readServiceDescription } from '../../core/services/hosting/service-description.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/networks/story-network.ts';
 import type { StoryLine } from '../kit/networks/story-process.ts';
@@ -124,8 +124,8 @@ class SecretsRun {
   async #person(home: string, name: string): Promise<Person> {
     const phrase = createPhrase(systemRandom);
     const networkFile = await readFile(this.#path('network/network.json'), 'utf8');
-    const { participant } = await createParticipant({ home: this.#path(home), lock: { passphrase }, networkFile, phrase });
-    await participant.close();
+    const { openHome } = await createMemberHome({ home: this.#path(home), lock: { passphrase }, networkFile, phrase });
+    await openHome.close();
     return { name, contact: `${home}@example.org`, home: this.#path(home), phrase };
   }
 

@@ -11,8 +11,8 @@ import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { DocumentLock } from '../../core/crypto/sealed-document.ts';
 import type { ShareChoice } from '../../core/operations/shares.ts';
-import type { Participant } from '../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program/program.ts';
 import type { Call } from '../../core/services/member/work/member.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
@@ -48,11 +48,11 @@ export async function playShares(place: Place): Promise<Secret[]> {
   const programs: MemberProgram[] = [];
   try {
     const start = async (name: string, roles: number) => {
-      const { participant, admission } = await joinWithAdmission(place, name, roles);
-      const program = await openRecorded(place, name, participant);
+      const { openHome, admission } = await joinWithAdmission(place, name, roles);
+      const program = await openRecorded(place, name, openHome);
       programs.push(program);
       await program.begin();
-      return { participant, admission, call: program.call };
+      return { openHome, admission, call: program.call };
     };
     const plant = await start('plant', entityRoles.owner);
     const maker = await start('maker', entityRoles.consumer);
@@ -66,7 +66,7 @@ export async function playShares(place: Place): Promise<Secret[]> {
     }
     return [
       ...[plant, maker].map(({ admission }) => key("an admission's private key", admission.secret)),
-      ...(await sealKeys(plant.participant, maker.participant, sealedListings)),
+      ...(await sealKeys(plant.openHome, maker.openHome, sealedListings)),
       ...columnSecrets(),
     ];
   } finally {
@@ -78,17 +78,17 @@ async function joinWithAdmission({ folder, lock, artifactFolder }: Place, name: 
   const networkHome = join(folder, 'network');
   const held = await networkIn(networkHome);
   const { admission } = await admit(await openOwnAuthority(networkHome, lock), held, { invitee: name });
-  const { participant } = await createParticipant({ home: join(folder, name), lock, artifactFolder, networkFile: held.text });
-  const { state } = await participant.membership.apply({ name, contact: name, roles }, undefined, admission);
+  const { openHome } = await createMemberHome({ home: join(folder, name), lock, artifactFolder, networkFile: held.text });
+  const { state } = await openHome.membership.apply({ name, contact: name, roles }, undefined, admission);
   assert.equal(state, 'approved');
-  await participant.membership.enrol(1);
-  return { participant, admission };
+  await openHome.membership.enrol(1);
+  return { openHome, admission };
 }
 
-async function openRecorded({ folder }: Place, name: string, participant: Participant): Promise<MemberProgram> {
+async function openRecorded({ folder }: Place, name: string, openHome: OpenHome): Promise<MemberProgram> {
   const log = (line: string) => appendFileSync(join(folder, 'logs/shares'), `${name}: ${line}\n`);
   const show = (value: unknown) => appendFileSync(join(folder, 'views', name), `${printed(value)}\n`);
-  const program = await openProgram(participant, { log, notify: (_, value) => show(value), translate: english });
+  const program = await openProgram(openHome, { log, notify: (_, value) => show(value), translate: english });
   const call: Call = async (operation, request) => {
     try {
       const response = await program.call(operation, request, { onProgress: show });
@@ -157,7 +157,7 @@ async function waitFor<Result>(what: string, attempt: () => Promise<Result | nul
 }
 
 /** Takes the inner keys out of the boxes on the chain, so the search looks for the keys that were really used. */
-async function sealKeys(owner: Participant, partner: Participant, listings: readonly Hex[]): Promise<Secret[]> {
+async function sealKeys(owner: OpenHome, partner: OpenHome, listings: readonly Hex[]): Promise<Secret[]> {
   const { account } = partner.keysOf(0);
   const { items: offers } = await partner.index.offers({ buyers: [account.address] });
   const secrets: Secret[] = [];

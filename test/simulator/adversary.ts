@@ -10,7 +10,13 @@ import { type ProposedBlock, proposalBytes } from '../../core/consensus/proposal
 import { termVoteBytes } from '../../core/consensus/raft/raft.ts';
 import type { LogEntry, Message } from '../../core/consensus/rbft/message.ts';
 import type { Envelope } from '../../core/consensus/runtime.ts';
-import { type NewView, type ProvenViewChange, summaryOf, type ViewChange, viewChangeBytes } from '../../core/consensus/view-change.ts';
+import {
+  type NewView,
+  type ProvenViewChange,
+  summarizeViewChanges,
+  type ViewChange,
+  viewChangeBytes,
+} from '../../core/consensus/view-change.ts';
 import { type Ballot, type Certificate, type GroupVote, type MemberVote, voteBytes } from '../../core/consensus/vote.ts';
 import type { Coverage } from './coverage.ts';
 import type { Keys } from './keys.ts';
@@ -336,7 +342,7 @@ export class Adversary {
       viewChanges.push(...sorted.slice(0, this.#committee.majority(group)));
       groups++;
     }
-    const summary = summaryOf(viewChanges);
+    const summary = summarizeViewChanges(viewChanges);
     if (groups < this.#committee.quorum || summary === null) return null;
     this.#coverage.craftedNewViews++;
     const { finalHeight } = summary;

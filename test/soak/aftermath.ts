@@ -5,7 +5,7 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { genesisHash } from '../../core/ledger/genesis.ts';
 import type { ValidatorNetwork } from '../kit/consensus/validators.ts';
 import { type Acknowledged, counterAbi } from './transfer-load.ts';
-import { ask, type Member } from './validator-processes.ts';
+import { ask, type SoakValidator } from './validator-processes.ts';
 
 const atOnce = 8;
 const patienceMs = 60_000;
@@ -29,7 +29,7 @@ export interface Aftermath {
  */
 export async function examineChain(
   { genesis }: ValidatorNetwork,
-  members: readonly Member[],
+  members: readonly SoakValidator[],
   acknowledged: ReadonlyMap<Hex, Acknowledged>,
   counter: string,
   onViolation: (what: string) => void,
@@ -80,7 +80,7 @@ export async function examineChain(
     if (isCall) calls++;
   }
   await forEach([...acknowledged.keys()], async (hash, index) => {
-    const { rpcUrl, name } = members[index % members.length] as Member;
+    const { rpcUrl, name } = members[index % members.length] as SoakValidator;
     const receipt = await asked<{ status: Hex; blockNumber: Hex } | null>(rpcUrl, 'eth_getTransactionReceipt', [hash]);
     if (receipt?.status !== '0x1' || Number(receipt.blockNumber) !== finalIn.get(hash))
       onViolation(`the receipt of ${hash} at ${name} is ${JSON.stringify(receipt)}`);

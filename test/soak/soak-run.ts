@@ -21,7 +21,7 @@ import { type Disturbance, disturbanceOrder, disturbances, type Place, planOf, t
 import { openMarket } from './market-load.ts';
 import { type SmallDisk, smallDisk } from './small-disk.ts';
 import { TransferLoad } from './transfer-load.ts';
-import { ask, type Member, statusOf, ValidatorProcesses } from './validator-processes.ts';
+import { ask, type SoakValidator, statusOf, ValidatorProcesses } from './validator-processes.ts';
 
 const passphrase = 'correct horse battery staple';
 const chainId = 7331;
@@ -229,8 +229,8 @@ class SoakRun {
     const scene = await this.#scene(processes);
     const { kill, pause, fill, awayMs } = planOf(kind, scene, this.#random);
     const of = (places: readonly Place[]) =>
-      places.map(({ group, index }) => processes.members[group * (groups[0] as number) + index] as Member);
-    const names = (members: readonly Member[]) => members.map(({ name }) => name).join(', ');
+      places.map(({ group, index }) => processes.members[group * (groups[0] as number) + index] as SoakValidator);
+    const names = (members: readonly SoakValidator[]) => members.map(({ name }) => name).join(', ');
     const killed = of(kill);
     const paused = of(pause);
     const filled = of(fill);
@@ -257,7 +257,7 @@ class SoakRun {
   }
 
   /** Fills the disk and waits until the validator exits. */
-  async #fillDisk(processes: ValidatorProcesses, { process, home, name }: Member): Promise<void> {
+  async #fillDisk(processes: ValidatorProcesses, { process, home, name }: SoakValidator): Promise<void> {
     const ended = Promise.withResolvers<void>();
     this.#isDiskFull = true;
     process.mayEnd = (code, tail) => {
@@ -280,7 +280,7 @@ class SoakRun {
   async #scene(processes: ValidatorProcesses): Promise<Scene & { height: number; view: number }> {
     const statuses = await this.#untilRecovered(processes, 'before a disturbance');
     const perGroup = groups[0] as number;
-    const placeOf = (member: Member): Place => {
+    const placeOf = (member: SoakValidator): Place => {
       const position = processes.members.indexOf(member);
       return { group: member.group, index: position % perGroup };
     };
@@ -298,12 +298,12 @@ class SoakRun {
   }
 
   /** Waits until all validators answer, and notes the greatest height in those answers. Then waits until all have reached that height. */
-  async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<Member, OrderingStatus>> {
+  async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<SoakValidator, OrderingStatus>> {
     const begunMs = performance.now();
     await processes.untilReady();
     let goal: number | null = null;
     for (;;) {
-      const statuses = new Map<Member, OrderingStatus>();
+      const statuses = new Map<SoakValidator, OrderingStatus>();
       await Promise.all(
         processes.members.map(async (member) => {
           const status = await statusOf(member);
@@ -333,7 +333,7 @@ class SoakRun {
     // A lagging validator can know that a block is final before it has executed the block.
     // This loop therefore waits until all validators have executed the same blocks.
     // `examineChain` reports any validator that stays behind.
-    const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
+    const heightOf = ({ rpcUrl }: SoakValidator) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);
   }
@@ -401,18 +401,18 @@ async function deployCounter(network: ValidatorNetwork, wallet: HDNodeWallet): P
   return await contract.getAddress();
 }
 
-function viewOf(statuses: ReadonlyMap<Member, OrderingStatus>): number {
+function viewOf(statuses: ReadonlyMap<SoakValidator, OrderingStatus>): number {
   return Math.max(...[...statuses.values()].map(({ view }) => view));
 }
 
 /** Sums the Raft terms of all groups. Each election increases the sum. */
-function termsOf(statuses: ReadonlyMap<Member, OrderingStatus>): number {
+function termsOf(statuses: ReadonlyMap<SoakValidator, OrderingStatus>): number {
   const terms = groups.map(() => 0);
   for (const [{ group }, { term }] of statuses) terms[group] = Math.max(terms[group] ?? 0, term);
   return terms.reduce((total, term) => total + term, 0);
 }
 
-function stateOf(processes: ValidatorProcesses, statuses: ReadonlyMap<Member, OrderingStatus>): string {
+function stateOf(processes: ValidatorProcesses, statuses: ReadonlyMap<SoakValidator, OrderingStatus>): string {
   return processes.members
     .map((member) => {
       const status = statuses.get(member);

@@ -16,7 +16,7 @@ const pollMs = 100;
 const startMsMax = 300_000;
 
 /** One validator, and the process that it runs in. */
-export interface Member {
+export interface SoakValidator {
   readonly group: number;
   readonly name: string;
   readonly home: string;
@@ -44,11 +44,11 @@ interface ProcessesOptions {
 }
 
 export class ValidatorProcesses {
-  readonly members: readonly Member[];
+  readonly members: readonly SoakValidator[];
   readonly processes: readonly ValidatorProcess[];
 
   constructor({ network, passphrase, perProcess, onLine, onEnd }: ProcessesOptions) {
-    const members: Member[] = [];
+    const members: SoakValidator[] = [];
     const processes: ValidatorProcess[] = [];
     const urls = [...network.rpcUrls];
     for (const [group, homes] of network.homes.entries()) {
@@ -164,7 +164,7 @@ export async function ask<Result>(rpcUrl: string, method: string, params: readon
 }
 
 /** Returns a validator's consensus status, or null if it does not answer. */
-export async function statusOf(member: Member): Promise<OrderingStatus | null> {
+export async function statusOf(member: SoakValidator): Promise<OrderingStatus | null> {
   if (!member.process.isReady || member.process.isPaused) return null;
   try {
     return await ask<OrderingStatus>(member.rpcUrl, 'vouchsafe_status', []);

@@ -131,9 +131,9 @@ const elsewhere: Planted[] = [
   { file: 'core/crypto/innocent.ts', source: 'export const moment = (ms: number) => new Date(ms).toISOString();\n', rule: null },
   { file: 'core/adapters/reads-a-file.ts', source: "export { readFileSync } from 'node:fs';\n", rule: null },
   { file: 'core/adapters/knows-electron.ts', source: "export { app } from 'electron';\n", rule: 'lint/style/noRestrictedImports' },
-  ...(['hen', 'egg'] as const).map((name, place, both) => ({
+  ...(['hen', 'egg'] as const).map((name, index, both) => ({
     file: `core/services/${name}.ts`,
-    source: `import type { Next as Other } from './${both[1 - place]}.ts';\nexport type Next = { readonly next: Other };\n`,
+    source: `import type { Next as Other } from './${both[1 - index]}.ts';\nexport type Next = { readonly next: Other };\n`,
     rule: 'lint/suspicious/noImportCycles',
   })),
   { file: 'core/services/talks.ts', source: "console.log('here');\n", rule: 'lint/suspicious/noConsole' },

@@ -8,23 +8,23 @@ const pages = projectFiles().filter((file) => /^docs\/(?:manual|operate)\//.test
 const program = commandLine();
 
 /** Returns the words that name no command or option. */
-function unknownWords(words: readonly string[], command = program): string[] {
-  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(words[0] ?? ''));
-  if (below !== undefined) return unknownWords(words.slice(1), below);
-  if (command.commands.length > 0 && /^[a-z]/.test(words[0] ?? '')) return words.slice(0, 1);
-  return words.filter((word) => word.startsWith('--') && !command.options.some(({ short, long }) => [short, long].includes(word)));
+function unknownWords(args: readonly string[], command = program): string[] {
+  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(args[0] ?? ''));
+  if (below !== undefined) return unknownWords(args.slice(1), below);
+  if (command.commands.length > 0 && /^[a-z]/.test(args[0] ?? '')) return args.slice(0, 1);
+  return args.filter((word) => word.startsWith('--') && !command.options.some(({ short, long }) => [short, long].includes(word)));
 }
 
 test('every command and option that the pages mention exists', () => {
   const commands = [...pages, 'README.md', 'docs/paper.md'].flatMap(mentionedCommands);
   expect(commands).toContainEqual(['network', 'start', '--home', 'net']);
-  expect(commands.filter((words) => unknownWords(words).length > 0).map((words) => words.join(' '))).toEqual([]);
+  expect(commands.filter((args) => unknownWords(args).length > 0).map((args) => args.join(' '))).toEqual([]);
 });
 
 /** Returns the commands that have this option. */
-function commandsWith(flags: string, command = program, words: readonly string[] = []): string[] {
-  const own = command.options.some((option) => option.flags === flags) ? [words.join(' ')] : [];
-  return [...own, ...command.commands.flatMap((below) => commandsWith(flags, below, [...words, below.name()]))];
+function commandsWith(flags: string, command = program, args: readonly string[] = []): string[] {
+  const own = command.options.some((option) => option.flags === flags) ? [args.join(' ')] : [];
+  return [...own, ...command.commands.flatMap((below) => commandsWith(flags, below, [...args, below.name()]))];
 }
 
 test('the page on scripts names each command whose `--to` leaves out its day', () => {

@@ -96,13 +96,13 @@ function expressionsBehind(node: Node, nodes: readonly Node[], allCalls: readonl
     const isArrow = made.type === 'VariableDeclarator' && (made.init as Node | null)?.type === 'ArrowFunctionExpression';
     if (!isArrow && made.type !== 'FunctionDeclaration') return [];
     const parameters = (isArrow ? (made.init as Node).params : made.params) as Node[];
-    const place = parameters.findIndex(({ name }) => name === node.name);
-    if (place < 0) return [];
+    const index = parameters.findIndex(({ name }) => name === node.name);
+    if (index < 0) return [];
     const calls = (exported.has(made) ? allCalls : nodes).filter(
       ({ type, callee }) => type === 'CallExpression' && (callee as Node).name === (made.id as Node).name,
     );
     return calls.flatMap((call) => {
-      const given = (call.arguments as Node[])[place];
+      const given = (call.arguments as Node[])[index];
       return given === undefined ? [] : behind(given);
     });
   });

@@ -16,18 +16,18 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { storedValues } from '../../core/version-1/canonical-column.ts';
 import { categoryStored } from '../../core/version-1/cell.ts';
 import { commitDataset, leafSalt } from '../../core/version-1/commitment.ts';
-import { columnHash, keywordHash, type PromisedColumn } from '../../core/version-1/schema.ts';
+import { columnHash, keywordHash, type CommittedColumn } from '../../core/version-1/schema.ts';
 import { plainRoot } from './plain-commitment.ts';
 
 interface Vectors {
   readonly poseidon: readonly { readonly inputs: readonly string[]; readonly hash: string }[];
-  readonly columns: readonly (PromisedColumn & { readonly colHash: string })[];
+  readonly columns: readonly (CommittedColumn & { readonly colHash: string })[];
   readonly keywords: readonly { readonly keyword: string; readonly normalized: string; readonly tag: string }[];
   readonly categories: readonly { readonly value: string; readonly stored: string }[];
   readonly salts: readonly { readonly seed: string; readonly position: number; readonly segmentIndex: number; readonly salt: string }[];
   readonly sample: {
     readonly file: string;
-    readonly column: PromisedColumn;
+    readonly column: CommittedColumn;
     readonly rows: number;
     readonly segmentCount: number;
     readonly seed: Hex;

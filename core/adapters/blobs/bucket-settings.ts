@@ -47,9 +47,9 @@ export const profileRemedy = say`Check the name of the AWS profile, and that ~/.
  * Fills in the settings that the user did not enter. `stored` holds the bucket's earlier settings, if any.
  * The stored region stays the default while the endpoint is the same, so entering new keys does not change the region.
  */
-export function withDefaults(asked: AskedAccess, stored?: BucketAccess | null): ServiceSettings {
-  const region = asked.region ?? (stored?.endpoint === asked.endpoint ? stored.region : regionOf(asked.endpoint));
-  return { ...asked, region, virtualHosted: asked.virtualHosted ?? false };
+export function withDefaults(entered: AskedAccess, stored?: BucketAccess | null): ServiceSettings {
+  const region = entered.region ?? (stored?.endpoint === entered.endpoint ? stored.region : regionOf(entered.endpoint));
+  return { ...entered, region, virtualHosted: entered.virtualHosted ?? false };
 }
 
 export const endpointProblem = say`The endpoint must be an https address without a password, or http on this machine.`;

@@ -30,15 +30,15 @@ const heap = new Uint8Array(memory.buffer);
 
 function perform({ name, count, inputs, resultBytes }: ModuleCall): Uint8Array {
   let end = functions.__heap_base.value;
-  const place = (bytes: Uint8Array): number => {
+  const copyToHeap = (bytes: Uint8Array): number => {
     const address = Math.ceil(end / 64) * 64;
     heap.set(bytes, address);
     end = address + bytes.length;
     return address;
   };
-  const result = place(new Uint8Array(resultBytes));
-  const addresses = inputs.map(place);
-  const scratch = place(new Uint8Array());
+  const result = copyToHeap(new Uint8Array(resultBytes));
+  const addresses = inputs.map(copyToHeap);
+  const scratch = copyToHeap(new Uint8Array());
   functions[name](scratch, result, count, ...addresses);
   return heap.slice(result, result + resultBytes);
 }

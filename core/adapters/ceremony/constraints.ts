@@ -6,7 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Term } from './arithmetic.ts';
 import { type GroupName, pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
-import { readSections, sectionOf, words } from './section-file.ts';
+import { encodeUint32s, readSections, sectionOf } from './section-file.ts';
 
 /** An entry in a constraint consists of a wire's number and its coefficient. */
 const ENTRY_BYTES = 4 + SCALAR_BYTES;
@@ -43,7 +43,7 @@ export class Constraints {
     this.publicWires = 1 + outputs + publicInputs;
     this.power = Math.ceil(Math.log2(count + this.publicWires));
     // Groth16 needs linearly independent polynomials for the public wires. Each of these wires gets an extra constraint, `wire * 0 = 0`.
-    const added = Array.from({ length: this.publicWires }, (_, wire) => [words(1, wire), scalarBytes(1n), words(0, 0)]);
+    const added = Array.from({ length: this.publicWires }, (_, wire) => [encodeUint32s(1, wire), scalarBytes(1n), encodeUint32s(0, 0)]);
     this.#rows = Buffer.concat([rows, ...added.flat()]);
     this.#columns = Array.from({ length: 3 * this.wires });
     for (const { side, row, wire, offset } of this.entries()) {

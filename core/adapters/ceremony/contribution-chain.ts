@@ -12,7 +12,7 @@ import { equalBytes, fromBigEndian, type Hex, toHex, utf8 } from '../../base/byt
 import { visibleLine } from '../../base/visible-text.ts';
 import { ceremonyFull, nameInvalid } from './errors.ts';
 import { haveSameRatio, isGenerator, multiply } from './points.ts';
-import { words } from './section-file.ts';
+import { encodeUint32s } from './section-file.ts';
 
 const CONTRIBUTIONS_MAX = 256;
 const NAME_BYTES_MAX = 255;
@@ -53,7 +53,7 @@ export function contributionsOf({ links }: Chain): Contribution[] {
 }
 
 export function encodeChain({ seed, links }: Chain): Uint8Array {
-  return Buffer.concat([seed, words(links.length), ...links.map(encodeLink)]);
+  return Buffer.concat([seed, encodeUint32s(links.length), ...links.map(encodeLink)]);
 }
 
 /** Appends a contribution. @throws AppError `CEREMONY_NAME_INVALID`, `CEREMONY_FULL` */
@@ -73,14 +73,18 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
   const chain = decodeChain(bytes);
   if (chain === null) return null;
   for (const [index, link] of chain.links.entries()) {
-    if (!(await follows(curve, { seed: chain.seed, links: chain.links.slice(0, index) }, link))) return null;
+    if (!(await isValidNextLink(curve, { seed: chain.seed, links: chain.links.slice(0, index) }, link))) return null;
     // Pairings block the thread, so yield to the event loop between contributions.
     await nextTurn();
   }
   return chain;
 }
 
-async function follows(curve: Curve, earlier: Chain, { product, base, scaledBase, response, challenge, name }: Link): Promise<boolean> {
+async function isValidNextLink(
+  curve: Curve,
+  earlier: Chain,
+  { product, base, scaledBase, response, challenge, name }: Link,
+): Promise<boolean> {
   if (!isGenerator(curve, 'G1', product) || !isGenerator(curve, 'G1', scaledBase) || !isGenerator(curve, 'G2', response)) return false;
   // Refuse a factor of 1, which adds no secret. Also refuse a link if the product of all factors so far is 1.
   // With that product, a proving key's delta would equal its gamma, and anyone could forge proofs.
@@ -119,7 +123,16 @@ function challengePoint({ G2 }: Curve, challenge: Uint8Array): Uint8Array {
 function encodeLink({ product, base, scaledBase, response, challenge, name }: Link): Uint8Array {
   const text = utf8(name);
   // The constants come from snarkjs: 0 marks an ordinary contribution, and 1 marks the field that contains the name.
-  return Buffer.concat([product, base, scaledBase, response, challenge, words(0, text.length + 2), Uint8Array.of(1, text.length), text]);
+  return Buffer.concat([
+    product,
+    base,
+    scaledBase,
+    response,
+    challenge,
+    encodeUint32s(0, text.length + 2),
+    Uint8Array.of(1, text.length),
+    text,
+  ]);
 }
 
 function decodeChain(bytes: Uint8Array): Chain | null {

@@ -15,7 +15,7 @@ import { headerOffset, keySection, verifyingKeyIn } from './key-file.ts';
 import { requireContribution } from './phase-one.ts';
 import { type GroupName, POINT_BYTES, pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
 import { basisOf, isPrepared, type Powers, pointsOf, powersSection, type Series, series } from './powers-file.ts';
-import { type FileFacts, fileFactsOf, type Sections, sectionOf, words, writeSections } from './section-file.ts';
+import { encodeUint32s, type FileFacts, fileFactsOf, type Sections, sectionOf, writeSections } from './section-file.ts';
 import { fixedPartOf } from './transcript.ts';
 
 const GROTH16 = 1;
@@ -50,9 +50,9 @@ export async function computeFixedPart(arithmetic: Arithmetic, powers: Sections,
 export async function writeFirstKey(arithmetic: Arithmetic, powers: Sections, circuit: Constraints, out: string): Promise<FirstKey> {
   const { curve } = arithmetic;
   const size = 2 ** circuit.power;
-  const evaluate = (side: Side, one: Series) => {
-    const basis = basisOf(powers, one, size);
-    return arithmetic.combine(one.group, circuit.wires, (wire) => circuit.terms(wire, side, one.group, basis));
+  const evaluate = (side: Side, pointSeries: Series) => {
+    const basis = basisOf(powers, pointSeries, size);
+    return arithmetic.combine(pointSeries.group, circuit.wires, (wire) => circuit.terms(wire, side, pointSeries.group, basis));
   };
   const header = headerOf(curve, powers, circuit);
   const wires = await wirePoints(arithmetic, powers, circuit, circuit.wires);
@@ -60,7 +60,7 @@ export async function writeFirstKey(arithmetic: Arithmetic, powers: Sections, ci
   // snarkjs represents the quotient polynomial by its values at the odd-numbered points of a domain with (2 * size) points.
   const doubleBasis = basisOf(powers, series.tau1, 2 * size);
   const key = new Map<number, Uint8Array>([
-    [keySection.protocol, words(GROTH16)],
+    [keySection.protocol, encodeUint32s(GROTH16)],
     [keySection.header, header],
     [keySection.matrices, matricesOf(curve, circuit)],
     [keySection.publicWires, publicWires],
@@ -77,8 +77,8 @@ export async function writeFirstKey(arithmetic: Arithmetic, powers: Sections, ci
 
 function headerOf({ q, r, G1, G2 }: Curve, powers: Sections, circuit: Constraints): Uint8Array {
   return Buffer.concat([
-    ...[q, r].flatMap((prime) => [words(SCALAR_BYTES), scalarBytes(prime)]),
-    words(circuit.wires, circuit.publicWires - 1, 2 ** circuit.power),
+    ...[q, r].flatMap((prime) => [encodeUint32s(SCALAR_BYTES), scalarBytes(prime)]),
+    encodeUint32s(circuit.wires, circuit.publicWires - 1, 2 ** circuit.power),
     pointsOf(powers, series.alpha, 0),
     pointsOf(powers, series.beta, 0),
     sectionOf(powers, powersSection.beta2),
@@ -90,7 +90,7 @@ function headerOf({ q, r, G1, G2 }: Curve, powers: Sections, circuit: Constraint
 
 /** Returns beta * a(tau) + alpha * b(tau) + c(tau) for the first `count` wires. */
 function wirePoints(arithmetic: Arithmetic, powers: Sections, circuit: Constraints, count: number): Promise<Uint8Array> {
-  const bases = [series.beta, series.alpha, series.tau1].map((one) => basisOf(powers, one, 2 ** circuit.power));
+  const bases = [series.beta, series.alpha, series.tau1].map((pointSeries) => basisOf(powers, pointSeries, 2 ** circuit.power));
   return arithmetic.combine('G1', count, function* (wire) {
     for (const [side, basis] of bases.entries()) yield* circuit.terms(wire, side as Side, 'G1', basis);
   });
@@ -136,7 +136,7 @@ function vanishingPoints({ G1 }: Curve, powers: Sections, size: number): Promise
   // the first bytes of the file's next section instead. This function does the same, to get the same hash.
   const length = size > SNARKJS_CHUNK ? size : size - 1;
   const next = sectionOf(powers, series.tau2.section);
-  const file = [sectionOf(powers, series.tau1.section), words(series.tau2.section, next.length, 0), next];
+  const file = [sectionOf(powers, series.tau1.section), encodeUint32s(series.tau2.section, next.length, 0), next];
   const points = Buffer.concat(file, 2 * size * POINT_BYTES.G1);
   return G1.batchToAffine(
     Buffer.concat(Array.from({ length }, (_, index) => G1.sub(pointsAt('G1', points, size + index), pointsAt('G1', points, index)))),

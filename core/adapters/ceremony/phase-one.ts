@@ -27,7 +27,7 @@ import {
   secretNames,
   seedOf,
 } from './powers-file.ts';
-import { type FileFacts, fileFactsOf, sectionOf, words, writeSections } from './section-file.ts';
+import { encodeUint32s, type FileFacts, fileFactsOf, sectionOf, writeSections } from './section-file.ts';
 
 export interface PowersFacts extends FileFacts {
   /** The file supports circuits with up to 2^power constraints. */
@@ -47,10 +47,13 @@ export function initialPowers(curve: Curve, power: number): Powers {
   const sections = new Map<number, Uint8Array>([
     [powersSection.header, powersHeader(curve, power)],
     [powersSection.beta2, curve.G2.gAffine],
-    [powersSection.snarkjsContributions, words(0)],
+    [powersSection.snarkjsContributions, encodeUint32s(0)],
   ]);
-  for (const one of allSeries)
-    sections.set(one.section, Buffer.alloc(lengthOf(one, power) * POINT_BYTES[one.group], curve[one.group].gAffine));
+  for (const pointSeries of allSeries)
+    sections.set(
+      pointSeries.section,
+      Buffer.alloc(lengthOf(pointSeries, power) * POINT_BYTES[pointSeries.group], curve[pointSeries.group].gAffine),
+    );
   for (const secret of secretNames) sections.set(chainSection[secret], encodeChain(chains[secret]));
   return { power, sections, chains };
 }
@@ -70,11 +73,18 @@ export async function extendPowers(
   const sections = new Map(powers.sections);
   for (const secret of secretNames) sections.set(chainSection[secret], encodeChain(chains[secret]));
   sections.set(powersSection.beta2, multiply(curve, 'G2', sectionOf(sections, powersSection.beta2), factors.beta));
-  arithmetic.expectCost(allSeries.reduce((sum, one) => sum + lengthOf(one, power) * TERM_COST[one.group], 0));
-  for (const one of allSeries) {
-    const scalars = geometricSeries(curve, one.factor === null ? 1n : factors[one.factor], factors.tau, lengthOf(one, power));
-    const points = await arithmetic.scale(one.group, sectionOf(sections, one.section), (index) => scalarBytes(scalars[index] as bigint));
-    sections.set(one.section, points);
+  arithmetic.expectCost(allSeries.reduce((sum, pointSeries) => sum + lengthOf(pointSeries, power) * TERM_COST[pointSeries.group], 0));
+  for (const pointSeries of allSeries) {
+    const scalars = geometricSeries(
+      curve,
+      pointSeries.factor === null ? 1n : factors[pointSeries.factor],
+      factors.tau,
+      lengthOf(pointSeries, power),
+    );
+    const points = await arithmetic.scale(pointSeries.group, sectionOf(sections, pointSeries.section), (index) =>
+      scalarBytes(scalars[index] as bigint),
+    );
+    sections.set(pointSeries.section, points);
   }
   return { power, sections, chains };
 }
@@ -84,16 +94,16 @@ export async function withBases(arithmetic: Arithmetic, powers: Powers): Promise
   requireContribution(powers);
   if (isPrepared(powers.sections)) return powers;
   // Each round of a Fourier transform computes three terms (scalar * point) for each point.
-  const costs = allSeries.flatMap((one) =>
-    basisSizesOf(one, powers.power).map((size) => 3 * size * Math.log2(size) * TERM_COST[one.group]),
+  const costs = allSeries.flatMap((pointSeries) =>
+    basisSizesOf(pointSeries, powers.power).map((size) => 3 * size * Math.log2(size) * TERM_COST[pointSeries.group]),
   );
   arithmetic.expectCost(costs.reduce((sum, cost) => sum + cost));
   const sections = new Map(powers.sections);
-  for (const one of allSeries) {
+  for (const pointSeries of allSeries) {
     const bases: Uint8Array[] = [];
-    for (const size of basisSizesOf(one, powers.power))
-      bases.push(await inverseTransform(arithmetic, one.group, pointsOf(sections, one, 0, size), size));
-    sections.set(one.basesSection, Buffer.concat(bases));
+    for (const size of basisSizesOf(pointSeries, powers.power))
+      bases.push(await inverseTransform(arithmetic, pointSeries.group, pointsOf(sections, pointSeries, 0, size), size));
+    sections.set(pointSeries.basesSection, Buffer.concat(bases));
   }
   return { ...powers, sections };
 }

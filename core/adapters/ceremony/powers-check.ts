@@ -28,7 +28,7 @@ import {
   seedOf,
   series,
 } from './powers-file.ts';
-import { piecesOf, readSections, type Sections, sectionOf, words } from './section-file.ts';
+import { encodeUint32s, piecesOf, readSections, type Sections, sectionOf } from './section-file.ts';
 
 const hashers = { blake2b: createBLAKE2b, sha256: createSHA256 };
 
@@ -60,10 +60,10 @@ async function recognise(sections: Sections, known: readonly PublicFile[]): Prom
 
 /** Returns the cost of {@link matchesChains}, which tests the group of each point and uses the point in two sums. */
 function costOfCheck(sections: Sections, power: number): number {
-  return allSeries.reduce((cost, one) => {
-    const bases = isPrepared(sections) ? basisSizesOf(one, power) : [];
-    const points = bases.reduce((sum, size) => sum + size, lengthOf(one, power));
-    return cost + points * (groupCheckCost(one.group) + 2 * TERM_COST[one.group]);
+  return allSeries.reduce((cost, pointSeries) => {
+    const bases = isPrepared(sections) ? basisSizesOf(pointSeries, power) : [];
+    const points = bases.reduce((sum, size) => sum + size, lengthOf(pointSeries, power));
+    return cost + points * (groupCheckCost(pointSeries.group) + 2 * TERM_COST[pointSeries.group]);
   }, 0);
 }
 
@@ -72,17 +72,20 @@ function hasLayout(curve: Curve, sections: Sections, power: number): boolean {
     [powersSection.beta2, POINT_BYTES.G2],
     [powersSection.snarkjsContributions, 4],
   ]);
-  for (const one of allSeries) {
-    lengths.set(one.section, lengthOf(one, power) * POINT_BYTES[one.group]);
+  for (const pointSeries of allSeries) {
+    lengths.set(pointSeries.section, lengthOf(pointSeries, power) * POINT_BYTES[pointSeries.group]);
     if (isPrepared(sections))
-      lengths.set(one.basesSection, basisSizesOf(one, power).reduce((sum, size) => sum + size) * POINT_BYTES[one.group]);
+      lengths.set(
+        pointSeries.basesSection,
+        basisSizesOf(pointSeries, power).reduce((sum, size) => sum + size) * POINT_BYTES[pointSeries.group],
+      );
   }
   const ids = [powersSection.header, ...lengths.keys(), ...Object.values(chainSection)].sort((left, right) => left - right);
   return (
     [...sections.keys()].join() === ids.join() &&
     [...lengths].every(([id, length]) => sectionOf(sections, id).length === length) &&
     sectionOf(sections, powersSection.header).equals(powersHeader(curve, power)) &&
-    sectionOf(sections, powersSection.snarkjsContributions).equals(words(0))
+    sectionOf(sections, powersSection.snarkjsContributions).equals(encodeUint32s(0))
   );
 }
 
@@ -108,40 +111,41 @@ async function matchesChains(
   const { curve } = arithmetic;
   const beta2 = sectionOf(sections, powersSection.beta2);
   if (!equalBytes(pointsOf(sections, series.tau1, 1), productOf(curve, chains.tau)) || !isGenerator(curve, 'G2', beta2)) return false;
-  for (const one of allSeries) {
-    const first = one.factor === null ? curve[one.group].gAffine : productOf(curve, chains[one.factor]);
-    if (!equalBytes(pointsOf(sections, one, 0), first)) return false;
-    if (!(await arithmetic.areInGroup(one.group, sectionOf(sections, one.section)))) return false;
+  for (const pointSeries of allSeries) {
+    const first = pointSeries.factor === null ? curve[pointSeries.group].gAffine : productOf(curve, chains[pointSeries.factor]);
+    if (!equalBytes(pointsOf(sections, pointSeries, 0), first)) return false;
+    if (!(await arithmetic.areInGroup(pointSeries.group, sectionOf(sections, pointSeries.section)))) return false;
   }
-  for (const one of allSeries) {
-    if (!(await risesByTau(arithmetic, sections, one, power))) return false;
-    if (isPrepared(sections) && !(await hasCorrectBases(arithmetic, sections, one, power))) return false;
+  for (const pointSeries of allSeries) {
+    if (!(await risesByTau(arithmetic, sections, pointSeries, power))) return false;
+    if (isPrepared(sections) && !(await hasCorrectBases(arithmetic, sections, pointSeries, power))) return false;
   }
   return haveSameRatio(curve, [curve.G1.gAffine, productOf(curve, chains.beta)], [curve.G2.gAffine, beta2]);
 }
 
 /** Whether each point is tau times the previous one. One random linear combination checks all adjacent pairs. */
-async function risesByTau(arithmetic: Arithmetic, sections: Sections, one: Series, power: number): Promise<boolean> {
-  const count = lengthOf(one, power) - 1;
+async function risesByTau(arithmetic: Arithmetic, sections: Sections, pointSeries: Series, power: number): Promise<boolean> {
+  const count = lengthOf(pointSeries, power) - 1;
   const weights = randomWeights(count);
-  const sumFrom = (index: number) => arithmetic.sum(one.group, pointsOf(sections, one, index, count), weights);
+  const sumFrom = (index: number) => arithmetic.sum(pointSeries.group, pointsOf(sections, pointSeries, index, count), weights);
   const sums = [await sumFrom(0), await sumFrom(1)] as const;
-  const other = one.group === 'G1' ? series.tau2 : series.tau1;
+  const other = pointSeries.group === 'G1' ? series.tau2 : series.tau1;
   const tau = [pointsOf(sections, other, 0), pointsOf(sections, other, 1)] as const;
-  return one.group === 'G1' ? haveSameRatio(arithmetic.curve, sums, tau) : haveSameRatio(arithmetic.curve, tau, sums);
+  return pointSeries.group === 'G1' ? haveSameRatio(arithmetic.curve, sums, tau) : haveSameRatio(arithmetic.curve, tau, sums);
 }
 
 /**
  * Checks the Lagrange bases by evaluating a random polynomial at tau in two ways, which must agree. One way combines the polynomial's
  * values with the Lagrange basis. The other way combines the polynomial's coefficients with the series of powers of tau.
  */
-async function hasCorrectBases(arithmetic: Arithmetic, sections: Sections, one: Series, power: number): Promise<boolean> {
-  if (!(await arithmetic.areInGroup(one.group, sectionOf(sections, one.basesSection)))) return false;
-  for (const size of basisSizesOf(one, power)) {
+async function hasCorrectBases(arithmetic: Arithmetic, sections: Sections, pointSeries: Series, power: number): Promise<boolean> {
+  if (!(await arithmetic.areInGroup(pointSeries.group, sectionOf(sections, pointSeries.basesSection)))) return false;
+  for (const size of basisSizesOf(pointSeries, power)) {
     const values = randomWeights(size);
-    const fromValues = await arithmetic.sum(one.group, basisOf(sections, one, size), values);
+    const fromValues = await arithmetic.sum(pointSeries.group, basisOf(sections, pointSeries, size), values);
     const coefficients = await arithmetic.curve.Fr.ifft(values);
-    if (!equalBytes(fromValues, await arithmetic.sum(one.group, pointsOf(sections, one, 0, size), coefficients))) return false;
+    if (!equalBytes(fromValues, await arithmetic.sum(pointSeries.group, pointsOf(sections, pointSeries, 0, size), coefficients)))
+      return false;
   }
   return true;
 }

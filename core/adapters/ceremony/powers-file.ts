@@ -7,7 +7,7 @@ import type { Curve } from 'ffjavascript';
 import { utf8 } from '../../base/bytes.ts';
 import type { Chain } from './contribution-chain.ts';
 import { pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
-import { type Sections, sectionOf, words } from './section-file.ts';
+import { encodeUint32s, type Sections, sectionOf } from './section-file.ts';
 
 export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as const;
 
@@ -42,7 +42,7 @@ export function forEachSecret<Value>(valueFor: (secret: SecretName) => Value): R
 }
 
 export function powersHeader(curve: Curve, power: number): Uint8Array {
-  return Buffer.concat([words(SCALAR_BYTES), scalarBytes(curve.q), words(power, power)]);
+  return Buffer.concat([encodeUint32s(SCALAR_BYTES), scalarBytes(curve.q), encodeUint32s(power, power)]);
 }
 
 export function seedOf(secret: SecretName, power: number): Uint8Array {
@@ -57,19 +57,19 @@ export function isPrepared(sections: Sections): boolean {
  * Returns the number of points in a series.
  * `tau1` is about twice as long as the other series, because the quotient polynomial needs higher powers of tau.
  */
-export function lengthOf(one: Series, power: number): number {
-  return one === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;
+export function lengthOf(pointSeries: Series, power: number): number {
+  return pointSeries === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;
 }
 
-export function basisSizesOf(one: Series, power: number): number[] {
-  return Array.from({ length: power + (one === series.tau1 ? 2 : 1) }, (_, level) => 2 ** level);
+export function basisSizesOf(pointSeries: Series, power: number): number[] {
+  return Array.from({ length: power + (pointSeries === series.tau1 ? 2 : 1) }, (_, level) => 2 ** level);
 }
 
 /** Returns up to `count` points of a series. */
-export function pointsOf(sections: Sections, one: Series, index: number, count = 1): Uint8Array {
-  return pointsAt(one.group, sectionOf(sections, one.section), index, count);
+export function pointsOf(sections: Sections, pointSeries: Series, index: number, count = 1): Uint8Array {
+  return pointsAt(pointSeries.group, sectionOf(sections, pointSeries.section), index, count);
 }
 
-export function basisOf(sections: Sections, one: Series, size: number): Uint8Array {
-  return pointsAt(one.group, sectionOf(sections, one.basesSection), size - 1, size);
+export function basisOf(sections: Sections, pointSeries: Series, size: number): Uint8Array {
+  return pointsAt(pointSeries.group, sectionOf(sections, pointSeries.basesSection), size - 1, size);
 }

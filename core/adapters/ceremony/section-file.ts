@@ -25,7 +25,7 @@ export interface FileFacts {
 }
 
 /** Encodes 32-bit numbers in little-endian order. */
-export function words(...values: readonly number[]): Buffer {
+export function encodeUint32s(...values: readonly number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length);
   for (const [index, value] of values.entries()) bytes.writeUInt32LE(value, 4 * index);
   return bytes;
@@ -68,7 +68,11 @@ async function readBounded(path: string): Promise<Buffer | null> {
 
 /** Encodes the sections as a file. The file's content is the concatenation of the returned pieces. */
 export function piecesOf(type: FileType, sections: Sections): Uint8Array[] {
-  return [Buffer.from(type), words(1, sections.size), ...[...sections].flatMap(([id, bytes]) => [words(id, bytes.length, 0), bytes])];
+  return [
+    Buffer.from(type),
+    encodeUint32s(1, sections.size),
+    ...[...sections].flatMap(([id, bytes]) => [encodeUint32s(id, bytes.length, 0), bytes]),
+  ];
 }
 
 export function fileFactsOf(type: FileType, sections: Sections): FileFacts {

@@ -7,7 +7,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { noContract } from '../../sharing/chain.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { encodeCall } from './contract-calls.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 /** In wei. `credit` is the sum of the account's balances on all markets. */
@@ -49,23 +49,23 @@ function addResult(contract: Hex, data: Hex): string {
 }
 
 /** Returns the balances in the newest block, in the order of `accounts`. @throws AppError `CHAIN_UNREACHABLE` */
-export const accountBalances = asking(
+export const accountBalances = withChainErrors(
   async (provider: ChainProvider, { markets, contracts }: Pick<Network, 'markets' | 'contracts'>, accounts: readonly Hex[]) => {
     const balances: AccountBalances[] = [];
-    const atOnce = Math.ceil(ACCOUNTS_MAX / (markets.length + 1));
-    for (let first = 0; first < accounts.length; first += atOnce) {
-      const asked = accounts.slice(first, first + atOnce);
-      const steps = asked.map((account, position) => {
+    const batchSize = Math.ceil(ACCOUNTS_MAX / (markets.length + 1));
+    for (let first = 0; first < accounts.length; first += batchSize) {
+      const batch = accounts.slice(first, first + batchSize);
+      const steps = batch.map((account, position) => {
         const credits = markets.map(({ address }) => addResult(address, encodeCall('tradeMarket', 'balanceOf', [account])));
         if (contracts.sharingMarket !== noContract)
           credits.push(addResult(contracts.sharingMarket, encodeCall('sharingMarket', 'creditOf', [account])));
-        const place = 64 * (position + 1);
-        return push(account) + op.balance + push(place) + op.store + push(0) + credits.join('') + push(place + 32) + op.store;
+        const memoryOffset = 64 * (position + 1);
+        return push(account) + op.balance + push(memoryOffset) + op.store + push(0) + credits.join('') + push(memoryOffset + 32) + op.store;
       });
-      const response = await provider.call({ data: `0x${steps.join('')}${push(64 * asked.length)}${push(64)}${op.return}` });
+      const response = await provider.call({ data: `0x${steps.join('')}${push(64 * batch.length)}${push(64)}${op.return}` });
       const words = response.slice(2).match(/.{64}/g) ?? [];
-      if (words.length !== 2 * asked.length) throw makeError('eth_call returned too few balances', 'BAD_DATA', { value: response });
-      for (const position of asked.keys())
+      if (words.length !== 2 * batch.length) throw makeError('eth_call returned too few balances', 'BAD_DATA', { value: response });
+      for (const position of batch.keys())
         balances.push({ coins: BigInt(`0x${words[2 * position]}`), credit: BigInt(`0x${words[2 * position + 1]}`) });
     }
     return balances;

@@ -18,13 +18,13 @@ export const quantity = z
 /** Some nodes send null where others leave the field out. */
 const optional = <Value>(schema: z.ZodType<Value>) => schema.nullish().transform((value) => value ?? undefined);
 
-const place = { blockHash: bytes, blockNumber: quantity, transactionIndex: quantity };
+const positionFields = { blockHash: bytes, blockNumber: quantity, transactionIndex: quantity };
 const logs = z.array(
-  z.object({ ...place, transactionHash: bytes, logIndex: quantity, address: bytes, topics: z.array(bytes), data: bytes }),
+  z.object({ ...positionFields, transactionHash: bytes, logIndex: quantity, address: bytes, topics: z.array(bytes), data: bytes }),
 );
 
 const receipt = z.object({
-  ...place,
+  ...positionFields,
   transactionHash: bytes,
   from: bytes,
   to: optional(bytes),

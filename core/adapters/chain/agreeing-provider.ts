@@ -30,7 +30,7 @@ const LAG_BLOCKS_MAX = 32n;
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 300;
 const IN_FLIGHT_MAX = 4;
-const NAMED_MS = 24 * 3_600_000;
+const DISSENT_REPORTED_MS = 24 * 3_600_000;
 
 /**
  * Picks one of the nodes' results where honest nodes may differ, such as a gas price. `numbers` is sorted, the highest first.
@@ -52,7 +52,7 @@ const choices: Readonly<Record<string, Choice>> = {
 const heightOfBlock = z.object({ number: quantity }).transform(({ number }) => number);
 const codesOf = (error: EthersError) => `${error.code} ${rpcErrorIn(error)?.code}`;
 
-interface Question<Value> {
+interface RpcQuery<Value> {
   readonly method: string;
   readonly params: unknown[];
   readonly schema: z.ZodType<Value>;
@@ -70,7 +70,9 @@ export class AgreeingProvider extends ChainProvider {
   }
 
   dissenters(): { url: string; atMs: number }[] {
-    return [...this.#dissentMs].map(([url, atMs]) => ({ url, atMs })).filter(({ atMs }) => systemClock.nowMs() - atMs < NAMED_MS);
+    return [...this.#dissentMs]
+      .map(([url, atMs]) => ({ url, atMs }))
+      .filter(({ atMs }) => systemClock.nowMs() - atMs < DISSENT_REPORTED_MS);
   }
 
   override async send(method: string, params: unknown[]): Promise<unknown> {
@@ -94,11 +96,11 @@ export class AgreeingProvider extends ChainProvider {
   async #broadcast(params: unknown[]): Promise<unknown> {
     const sent = this.links().map((node) => node.call('eth_sendRawTransaction', params));
     return Promise.any(sent).catch(({ errors }: AggregateError) => {
-      const sharing = (keyOf: (error: EthersError) => string) =>
+      const findCommonError = (keyOf: (error: EthersError) => string) =>
         errors.find((error) => errors.filter((other) => keyOf(other) === keyOf(error)).length >= this.agreement);
       // Prefer an error that enough nodes report with the same text.
       // Otherwise compare only the codes, because node programs word the same refusal differently.
-      throw sharing((error) => `${codesOf(error)} ${refusalOf(error)}`) ?? sharing(codesOf) ?? this.#disagreement();
+      throw findCommonError((error) => `${codesOf(error)} ${refusalOf(error)}`) ?? findCommonError(codesOf) ?? this.#disagreement();
     });
   }
 
@@ -125,29 +127,29 @@ export class AgreeingProvider extends ChainProvider {
     }
   }
 
-  async #choose(question: Question<string>, choice: Choice): Promise<Poll<string>> {
+  async #choose(query: RpcQuery<string>, choice: Choice): Promise<Poll<string>> {
     const choose = (replies: readonly Reply<string>[]) => {
       const numbers = replies.flatMap((reply) => (reply.status === 'fulfilled' ? [BigInt(reply.value)] : []));
       numbers.sort((left, right) => Number(right - left));
       return choice(numbers, this.agreement);
     };
-    const poll = await this.#poll(question, (replies) => choose(replies) !== undefined);
+    const poll = await this.#poll(query, (replies) => choose(replies) !== undefined);
     const chosen = choose(poll.replies);
     return chosen === undefined ? poll : { ...poll, agreed: { status: 'fulfilled', value: toQuantity(chosen) } };
   }
 
-  async #poll<Value>(question: Question<Value>, isUsable?: (replies: readonly Reply<Value>[]) => boolean): Promise<Poll<Value>> {
+  async #poll<Value>(query: RpcQuery<Value>, isUsable?: (replies: readonly Reply<Value>[]) => boolean): Promise<Poll<Value>> {
     const ended = new AbortController();
-    const asked = new Map(this.links().map((node) => [node.url, this.#ask(node, question, ended.signal)]));
+    const asked = new Map(this.links().map((node) => [node.url, this.#ask(node, query, ended.signal)]));
     const poll = await pollNodes([...asked.values()], this.agreement, isUsable);
     ended.abort();
-    const mustBeEqual = isUsable === undefined && !question.params.includes('pending');
+    const mustBeEqual = isUsable === undefined && !query.params.includes('pending');
     if (mustBeEqual && poll.agreed !== undefined) for (const [url, reply] of asked) void this.#noteDissent(url, reply, poll.agreed);
     return poll;
   }
 
   /** Queues a query for one node. The query is dropped if the other nodes have agreed on it by the time that its turn comes. */
-  #ask<Value>(node: NodeLink, { method, params, schema }: Question<Value>, ended: AbortSignal): Promise<Value> {
+  #ask<Value>(node: NodeLink, { method, params, schema }: RpcQuery<Value>, ended: AbortSignal): Promise<Value> {
     const queue = this.#queues.get(node.url) ?? createQueue(IN_FLIGHT_MAX);
     this.#queues.set(node.url, queue);
     return queue(async () => {

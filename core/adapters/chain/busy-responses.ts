@@ -8,15 +8,15 @@ import { isError, type JsonRpcError, type JsonRpcResult } from 'ethers';
  * We match the message text, because nodes have no common error code for a rate limit.
  * Some also use the same code for a query that is too large.
  */
-const busyWords =
+const busyPattern =
   /rate.?limit|too many (?:requests|queued calls)|requests? (?:rate|count|limit)|compute units|throughput|^limit exceeded$/i;
 
 /**
  * These messages never mean "busy": a revert, whose text comes from a contract, and a query that is too large, which must be split instead
  * of repeated.
  */
-const otherWords = /revert|range|results/i;
-const saysBusy = (text: string): boolean => busyWords.test(text) && !otherWords.test(text);
+const notBusyPattern = /revert|range|results/i;
+const saysBusy = (text: string): boolean => busyPattern.test(text) && !notBusyPattern.test(text);
 
 /** A node stayed busy for longer than we wait. */
 export class NodeBusyError extends Error {
@@ -33,9 +33,9 @@ export function isBusyResponse(response: JsonRpcResult | JsonRpcError | null): b
 export function askedPauseMs(error: unknown): number | undefined {
   if (!isError(error, 'SERVER_ERROR') || error.response === undefined) return undefined;
   const { statusCode, headers, body } = error.response;
-  const asked = headers['retry-after'] ?? '';
+  const retryAfter = headers['retry-after'] ?? '';
   const text = new TextDecoder().decode(body?.subarray(0, 500));
-  if (statusCode !== 429 && !(statusCode === 503 && asked !== '') && !saysBusy(text)) return undefined;
+  if (statusCode !== 429 && !(statusCode === 503 && retryAfter !== '') && !saysBusy(text)) return undefined;
   // The header holds a number of seconds or a date.
-  return Math.max(0, (/^\d+$/.test(asked) ? 1000 * Number(asked) : Date.parse(asked) - Date.now()) || 0);
+  return Math.max(0, (/^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter) - Date.now()) || 0);
 }

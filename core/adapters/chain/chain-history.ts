@@ -4,7 +4,7 @@
  */
 
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import type { ChainIndex } from './index/chain-index.ts';
 import type { StoredEvent } from './index/final-events.ts';
 
@@ -84,7 +84,7 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         transactionHash,
       })),
     bought: async (buyer) => offerIds(await own('Bought', 'buyer', buyer)),
-    saltIn: asking(async (transactionHash, fits) => {
+    saltIn: withChainErrors(async (transactionHash, fits) => {
       const transaction = await index.provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);
       // Try every offset. If another contract relayed the call, the salt can be anywhere in the calldata.

@@ -66,31 +66,31 @@ export class ChainNode {
    * Stops retrying once `isAbandoned` says that the caller has switched to another node.
    * @throws NodeBusyError
    */
-  async ask(payload: Payload, timeoutMs: number, signal: AbortSignal, isLeft = () => false): Promise<JsonRpcResult[]> {
+  async ask(payload: Payload, timeoutMs: number, signal: AbortSignal, isAbandoned = () => false): Promise<JsonRpcResult[]> {
     const responses: JsonRpcResult[] = [];
-    let open = payload;
+    let unanswered = payload;
     let resets = 0;
     for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
       if (signal.aborted) throw closed();
       const begunMs = performance.now();
       let askedMs: number | undefined = 0;
       try {
-        const replies = await this.#post(open, timeoutMs);
+        const replies = await this.#post(unanswered, timeoutMs);
         if (!replies.some(isBusyResponse)) return [...responses, ...replies];
         responses.push(...replies.filter((response) => !isBusyResponse(response)));
-        if (Array.isArray(open)) open = open.filter((call) => !responses.some((response) => response?.id === call.id));
+        if (Array.isArray(unanswered)) unanswered = unanswered.filter((call) => !responses.some((response) => response?.id === call.id));
       } catch (error) {
         const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
         askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
         // Do not report a reset connection as "busy".
         // When one request to a silent node times out, we disconnect, and that resets all other requests to the node.
-        if (askedMs === undefined || (isReset && isLeft())) throw error;
+        if (askedMs === undefined || (isReset && isAbandoned())) throw error;
       }
       if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
       // Add jitter, so clients that were refused at the same time do not retry at the same time.
       const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
       pausedMs += pauseMs;
-      if (pausedMs > busyPauses.totalMs || isLeft()) throw new NodeBusyError('the node stays busy');
+      if (pausedMs > busyPauses.totalMs || isAbandoned()) throw new NodeBusyError('the node stays busy');
       await delay(pauseMs, undefined, { signal }).catch(() => {
         throw closed();
       });

@@ -71,7 +71,7 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
   if (event === undefined) return null;
   return {
     event: event.name,
-    args: wordFields(event, log) ?? fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
+    args: decodeSimpleEvent(event, log) ?? fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
   } as EventOf<Contract>;
 }
 
@@ -79,7 +79,7 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
  * A fast decoder for events that contain only hashes, addresses, unsigned numbers, fixed lists of numbers, and texts. Returns null for any
  * other log. All events of a sale are of this kind, and decoding them with ethers would be the slowest part of building the chain index.
  */
-function wordFields({ inputs }: EventFragment, log: EncodedLog): object | null {
+function decodeSimpleEvent({ inputs }: EventFragment, log: EncodedLog): object | null {
   const topics = log.topics.slice(1);
   let end = 2;
 

@@ -94,7 +94,7 @@ async function hintedHeights(node: NodeLink, filter: LogSearch, from: number, to
 }
 
 /** Wraps a chain query so that its failures become AppErrors. */
-export function asking<Arguments extends unknown[], Result>(
+export function withChainErrors<Arguments extends unknown[], Result>(
   ask: (...values: Arguments) => Promise<Result>,
 ): (...values: Arguments) => Promise<Result> {
   return async (...values) => {

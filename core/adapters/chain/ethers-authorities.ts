@@ -6,7 +6,7 @@ import { isError, ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import { contractReader } from './contract-calls.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { finalStateTag } from './finality.ts';
 
@@ -34,7 +34,7 @@ export function createAuthoritiesReader(provider: ChainProvider, address: Hex, c
     return { values: await read('state', [], tag), blockSeconds: 0 };
   };
   return {
-    state: asking(async () => {
+    state: withChainErrors(async () => {
       const { values, blockSeconds } = await timedState();
       const [changes, accounts, threshold, shares, file] = values;
       return {
@@ -46,6 +46,6 @@ export function createAuthoritiesReader(provider: ChainProvider, address: Hex, c
         blockSeconds,
       };
     }),
-    isMade: asking(async (call) => read('isMade', [call], await finalTag())),
+    isMade: withChainErrors(async (call) => read('isMade', [call], await finalTag())),
   };
 }

@@ -10,7 +10,7 @@ import { type ChainReader, offerStates } from '../../sharing/chain-reader.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
 import { orMoved, retryRemedy } from './chain-failure.ts';
 import { contractReader } from './contract-calls.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { finalStateTag } from './finality.ts';
 
@@ -25,18 +25,18 @@ export function createEthersChainReader(provider: ChainProvider, addresses: Cont
   const stateTag = () => finalStateTag(provider, confirmations);
 
   return {
-    entity: inTime(async (pseudonym) => {
+    entity: withResponseTimeout(async (pseudonym) => {
       const { requestKey, messageKey, roles, expiry, revoked } = await registry('entity', [pseudonym], await stateTag());
       return requestKey === ZeroHash ? null : { pseudonym, requestKey, messageKey, roles: Number(roles), expiry, revoked };
     }),
-    dataRecord: inTime(async (datasetId) => {
+    dataRecord: withResponseTimeout(async (datasetId) => {
       const block = await stateTag();
       const { owner, datasetRoot, headerHash, ciphertextHash, ciphertextSize } = await records('dataRecord', [datasetId], block);
       if (owner === noContract) return null;
       const holder = addresses.earlierRecords && { holder: await records('holderOf', [datasetId], block) };
       return { ...holder, datasetId, owner, datasetRoot, headerHash, ciphertextHash, ciphertextSize };
     }),
-    offer: inTime(async (offerId) => {
+    offer: withResponseTimeout(async (offerId) => {
       if (addresses.sharingMarket === noContract) return null;
       const block = await stateTag();
       const { requestId, datasetId, owner, ...offer } = await market('offerOf', [offerId], block);
@@ -44,7 +44,7 @@ export function createEthersChainReader(provider: ChainProvider, addresses: Cont
       if (state === undefined || state === 'none') return null;
       return { offerId, state, requestId, datasetId, owner, consumer: (await market('requirementOf', [requestId], block)).publisher };
     }),
-    grant: inTime(async (offerId) => {
+    grant: withResponseTimeout(async (offerId) => {
       if (addresses.sharingMarket === noContract) return null;
       const block = await stateTag();
       const { grantHash, threshold, proxies, liveUntil, revoked } = await market('grantOf', [offerId], block);
@@ -52,12 +52,14 @@ export function createEthersChainReader(provider: ChainProvider, addresses: Cont
       const live = await market('isGrantLive', [offerId], block);
       return { grantHash, threshold: Number(threshold), proxies: Number(proxies), liveUntil, revoked, live };
     }),
-    parametersHash: inTime(async () => registry('parametersHash', [], await stateTag())),
+    parametersHash: withResponseTimeout(async () => registry('parametersHash', [], await stateTag())),
   };
 }
 
-function inTime<Values extends unknown[], Result>(ask: (...values: Values) => Promise<Result>): (...values: Values) => Promise<Result> {
-  return asking((...values) => {
+function withResponseTimeout<Values extends unknown[], Result>(
+  ask: (...values: Values) => Promise<Result>,
+): (...values: Values) => Promise<Result> {
+  return withChainErrors((...values) => {
     let timer: NodeJS.Timeout | undefined;
     const silence = new Promise<never>((_, reject) => {
       timer = setResponseTimeout(() => reject(chainSilent()), responseTimeoutMs);

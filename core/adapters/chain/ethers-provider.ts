@@ -146,9 +146,9 @@ export class ChainProvider extends JsonRpcProvider {
     return [...this.#nodes.slice(this.#current), ...this.#nodes.slice(0, this.#current)];
   }
 
-  #link(node: ChainNode, timeoutMs: number, signal: AbortSignal, isLeft?: () => boolean): NodeLink {
+  #link(node: ChainNode, timeoutMs: number, signal: AbortSignal, isAbandoned?: () => boolean): NodeLink {
     const send = (payload: Payload) =>
-      node.ask(payload, timeoutMs, signal, isLeft).catch((error: unknown) => {
+      node.ask(payload, timeoutMs, signal, isAbandoned).catch((error: unknown) => {
         throw networkFailure(error);
       });
     return nodeLink(node.url, send, this);
@@ -222,13 +222,13 @@ export class ChainProvider extends JsonRpcProvider {
     let triesMax = count;
     // A slow call would make each node look unresponsive in turn.
     // So we abandon a node before its timeout only once, and never switch straight back to an abandoned node.
-    const left = new Set<ChainNode>();
+    const abandoned = new Set<ChainNode>();
     const failed = new Set<ChainNode>();
     let busy: NodeBusyError | undefined;
     for (let tried = 1; ; tried++) {
       const node = this.#chooseNode(failed);
       const timeoutMs = count === 1 ? timeoutMsMax : tried <= count ? timeoutMsMaxOfSeveral : timeoutMsMaxOfLast;
-      const attempt = this.#attempt(node, work, timeoutMs, left.size === 0);
+      const attempt = this.#attempt(node, work, timeoutMs, abandoned.size === 0);
       try {
         return await attempt.result;
       } catch (error) {
@@ -237,7 +237,7 @@ export class ChainProvider extends JsonRpcProvider {
         if (error instanceof NodeBusyError) busy = error;
         const isTimeout = isError(error, 'TIMEOUT');
         if (isTimeout) node.disconnect();
-        if (isTimeout || left.size > 0) left.add(node);
+        if (isTimeout || abandoned.size > 0) abandoned.add(node);
         if (isTimeout && count > 1) triesMax = count + 1;
         if (tried >= triesMax || this.destroyed) throw busy ?? networkFailure(error);
         // If several concurrent requests fail at the same node, only the first failure switches to another node.
@@ -247,7 +247,7 @@ export class ChainProvider extends JsonRpcProvider {
         // Do not skip if a node has sent false data, because the probe omits such nodes.
         if (isTimeout && attempt.responding === null && !this.#nodes.some((other) => this.#hasLied(other)))
           tried = Math.max(tried, count - 1);
-        if (attempt.responding === null || attempt.responding === node || left.has(attempt.responding)) this.askAnother();
+        if (attempt.responding === null || attempt.responding === node || abandoned.has(attempt.responding)) this.askAnother();
         else this.switchTo(attempt.responding.url);
       }
     }
@@ -269,14 +269,14 @@ export class ChainProvider extends JsonRpcProvider {
    * Runs `work` with `node`, and probes the nodes if that is slow. With `mayAbandon`, the attempt times out early if `node` ignores the
    * probe and another node responds. `responding` is the node that responded.
    */
-  #attempt<Result>(node: ChainNode, work: Work<Result>, timeoutMs: number, mayLeave: boolean) {
+  #attempt<Result>(node: ChainNode, work: Work<Result>, timeoutMs: number, mayAbandon: boolean) {
     const ended = new AbortController();
     const { signal } = ended;
     this.#running.add(ended);
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const onSlow = async (): Promise<void> => {
       attempt.responding = await this.#respondingNode(node, timeoutMs);
-      if (mayLeave && attempt.responding !== null && attempt.responding !== node) reject(makeError('the node is silent', 'TIMEOUT'));
+      if (mayAbandon && attempt.responding !== null && attempt.responding !== node) reject(makeError('the node is silent', 'TIMEOUT'));
     };
     const slow = this.nodeCount > 1 ? setTimeout(onSlow, silenceMs) : undefined;
     const result = promise.finally(() => {
@@ -286,9 +286,9 @@ export class ChainProvider extends JsonRpcProvider {
     });
     const attempt = { result, responding: null as ChainNode | null };
     // Stop retrying once a verifying provider has switched away from this node. Requests that kept waiting for it would fill the queue.
-    const isLeft = () => this.follower !== null && this.#url !== node.url;
+    const isAbandoned = () => this.follower !== null && this.#url !== node.url;
     this.#waitUntilCaughtUp(node, timeoutMs, signal)
-      .then(() => work(this.#link(node, timeoutMs, signal, isLeft)))
+      .then(() => work(this.#link(node, timeoutMs, signal, isAbandoned)))
       .then(resolve, reject);
     return attempt;
   }

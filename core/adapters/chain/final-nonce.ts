@@ -4,7 +4,7 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import { poll } from '../system/polling.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import { finalStateTag } from './finality.ts';
 import type { ChainIndex } from './index/chain-index.ts';
 import { receiptPace } from './transaction-delivery.ts';
@@ -16,7 +16,7 @@ import { receiptPace } from './transaction-delivery.ts';
  */
 export async function finalNonce(index: ChainIndex, account: Hex, signal?: AbortSignal): Promise<number> {
   const { provider, network } = index;
-  const read = asking(async () => {
+  const read = withChainErrors(async () => {
     const tag = await finalStateTag(provider, network.chain.confirmations);
     if (tag !== 'latest') return { nonce: await provider.getTransactionCount(account, tag), block: tag };
     // Our validators serve only the latest state, so read the nonce before and after the block number.

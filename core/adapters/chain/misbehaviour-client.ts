@@ -51,17 +51,17 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
         });
       if (BigInt(page.length) < pageSize) break;
     }
-    const places = await placesOf(provider, records.length);
-    return records.map((record, position) => ({ ...record, ...(places[position] as RecordPlace) }));
+    const locations = await locateRecords(provider, records.length);
+    return records.map((record, position) => ({ ...record, ...(locations[position] as RecordLocation) }));
   } catch (error) {
     throw chainFailure(error);
   }
 }
 
-type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
+type RecordLocation = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
 
 /** Finds the block and the transaction that added each record. The contract emits one event per record, with the record's number. */
-async function placesOf(provider: ChainProvider, count: number): Promise<RecordPlace[]> {
+async function locateRecords(provider: ChainProvider, count: number): Promise<RecordLocation[]> {
   if (count === 0) return [];
   const topics = abiOf('misbehaviourRecords').encodeFilterTopics('MisbehaviourRecorded', []);
   const hasAll = (logs: readonly Log[]) => {

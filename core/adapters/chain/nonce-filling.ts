@@ -5,7 +5,7 @@
 
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { fundedWeiMin } from '../../ledger/limits.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { broadcast } from './transaction-broadcast.ts';
 import { finalReceipt, signed } from './transaction-delivery.ts';
@@ -13,7 +13,7 @@ import { finalReceipt, signed } from './transaction-delivery.ts';
 const BATCH = 64;
 
 /** Sends transfers of zero coins until the account's next nonce is at least `until`. @throws AppError `CHAIN_*` */
-export const fillNonces = asking(async (provider: ChainProvider, account: ChainAccount, until: number, signal: AbortSignal) => {
+export const fillNonces = withChainErrors(async (provider: ChainProvider, account: ChainAccount, until: number, signal: AbortSignal) => {
   const { address, privateKey } = account;
   const { chainId } = await provider.getNetwork();
   const transferAt = (nonce: number) => signed({ type: 0, chainId, nonce, to: address, gasLimit: 21_000, gasPrice: 0 }, privateKey);

@@ -5,9 +5,9 @@
 import type { JsonRpcProvider } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { contractReader } from './contract-calls.ts';
-import { asking } from './contract-events.ts';
+import { withChainErrors } from './contract-events.ts';
 
-export const isRevokedIn = asking(
+export const isRevokedIn = withChainErrors(
   async (provider: JsonRpcProvider, registry: Hex, pseudonym: Hex): Promise<boolean> =>
     (await contractReader(provider, 'entityRegistry', registry)('entity', [pseudonym])).revoked,
 );

@@ -12,7 +12,7 @@ import { markIn } from '../../dataset/import/columns/quality.ts';
 import { choosableOf, isAmong } from '../../dataset/import/columns/renaming.ts';
 import { type ImportOptions, withOptions } from '../../dataset/import/options.ts';
 import type { ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
-import { fillTable, type TableRoom } from '../../dataset/import/rows/filled-table.ts';
+import { fillTable, type TableDestination } from '../../dataset/import/rows/filled-table.ts';
 import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
 import { type ColumnPair, type RemovedReadings, removedBetween, removedShape } from '../../dataset/table/removed-readings.ts';
 import { EMPTY, type Table } from '../../dataset/table/table.ts';
@@ -65,7 +65,7 @@ async function compareWithFile(stored: Table, file: InputFile, scratch: KeyedFol
   const { qualities, layout, series } = first.recipe.plan;
   if (qualities.length === 0 && !hasMark(layout.names)) return [];
 
-  const answers = answersAboutValues(first, earlier);
+  const answers = reconstructValueOptions(first, earlier);
   const options = answers.reduce(withOptions, earlier.answers);
   const found = await compareWithReading(stored, answers.length === 0 ? first : await read(options), scratch, earlier);
   if (found !== null || series === null || options.split !== undefined) return found ?? [];
@@ -87,7 +87,7 @@ async function hasGaps(table: Table): Promise<boolean> {
  * Reconstructs the import options about missing and bad values, which the dataset's stored history (its lineage) does not keep.
  * The owner may have declared any outlier missing, so all outliers are treated as missing.
  */
-function answersAboutValues({ header, questions }: Reading, { presets }: EarlierImport): ImportOptions[] {
+function reconstructValueOptions({ header, questions }: Reading, { presets }: EarlierImport): ImportOptions[] {
   const preset = presets.findLast((each) => each.header.join('\n') === header.join('\n'));
   const { codes = {}, badUnknowns = [], missing = [] } = preset?.answers ?? {};
   const aboutOutliers = questions.flatMap(({ answers }) =>
@@ -103,12 +103,13 @@ function answersAboutValues({ header, questions }: Reading, { presets }: Earlier
  */
 async function compareWithReading(stored: Table, reading: Reading, scratch: KeyedFolder, earlier: EarlierImport) {
   let outliers: readonly ColumnOutliers[] = [];
-  const fill = async (room: TableRoom) => {
+  const fill = async (room: TableDestination) => {
     const filled = await fillTable(reading, {}, room);
     outliers = filled.outliers;
     return filled;
   };
-  const cellsAt = (all: readonly ColumnOutliers[], place: number | null) => all.find(({ position }) => position === place)?.cells ?? 0;
+  const cellsAt = (all: readonly ColumnOutliers[], columnIndex: number | null) =>
+    all.find(({ position }) => position === columnIndex)?.cells ?? 0;
   try {
     if ((await writeTableFolder(scratch, fill, null, undefined)).rows !== stored.rows) return null;
     return await withTable(scratch, async (fresh) => {
@@ -138,12 +139,12 @@ function pairsOf(stored: Table, fresh: Table, { recipe }: Reading, leftOut: read
     const column = recipes.get(title);
     if (kind !== 'number' || column === undefined) return [];
     const inFile = recipe.plan.layout.names[column.position];
-    const place = [title, `${title} ${inFile}`, inFile].map((each) => titles.indexOf(each ?? '')).find((index) => index >= 0);
-    if (place !== undefined) return stored.columns[place]?.kind === 'number' ? [{ stored: place, fresh: position }] : [];
+    const columnIndex = [title, `${title} ${inFile}`, inFile].map((each) => titles.indexOf(each ?? '')).find((index) => index >= 0);
+    if (columnIndex !== undefined) return stored.columns[columnIndex]?.kind === 'number' ? [{ stored: columnIndex, fresh: position }] : [];
     const isLost = recipe.series.size > 0 && leftOut !== null && !isAmong(leftOut, column);
     return isLost ? [{ stored: null, fresh: position }] : [];
   });
   // A missing column proves nothing if the earlier import named its columns in another way.
-  const isKnown = stored.columns.every(({ kind }, place) => kind !== 'number' || pairs.some((pair) => pair.stored === place));
+  const isKnown = stored.columns.every(({ kind }, columnIndex) => kind !== 'number' || pairs.some((pair) => pair.stored === columnIndex));
   return isKnown ? pairs : pairs.filter((pair) => pair.stored !== null);
 }

@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
-import type { TablePlace } from '../../operations/tables.ts';
+import type { StoredTableRef } from '../../operations/tables.ts';
 import { clearPartialFiles, ifWritable, renameDurably, writing } from '../system/atomic-file.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 
@@ -14,7 +14,8 @@ export type FolderKeys = (name: string) => Hex;
 export const folderName = {
   own: (datasetId: string): string => `datasets/${datasetId.slice(2)}`,
   received: (offerId: string): string => `received/${offerId}`,
-  at: (place: TablePlace): string => (place.kind === 'own' ? folderName.own(place.datasetId) : folderName.received(place.offerId)),
+  at: (location: StoredTableRef): string =>
+    location.kind === 'own' ? folderName.own(location.datasetId) : folderName.received(location.offerId),
 } as const;
 
 export const datasetPaths = {
@@ -50,8 +51,8 @@ export class HomeFolders {
     return datasetPaths.ciphertext(this.home, datasetId);
   }
 
-  filesAt(place: TablePlace): KeyedFolder {
-    return { path: join(this.home, folderName.at(place)), key: this.keyOf(folderName.at(place)) };
+  filesAt(location: StoredTableRef): KeyedFolder {
+    return { path: join(this.home, folderName.at(location)), key: this.keyOf(folderName.at(location)) };
   }
 
   ownFiles(datasetId: Hex): KeyedFolder {
@@ -67,7 +68,7 @@ export class HomeFolders {
   }
 
   /** The viewer's summaries of a feed's periods, which this home sells or has bought. */
-  periodSummaries(side: TablePlace['kind'], listingId: string): KeyedFolder {
+  periodSummaries(side: StoredTableRef['kind'], listingId: string): KeyedFolder {
     const name = `summaries-${side}-${listingId.slice(2)}`;
     return { path: join(this.home, name), key: this.keyOf(name) };
   }

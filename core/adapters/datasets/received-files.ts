@@ -6,20 +6,20 @@ import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { archiveOf } from '../home/archive.ts';
 
-function placeOf(folder: string) {
+function archiveLocationOf(folder: string) {
   if (basename(dirname(folder)) !== 'received') return undefined;
   return { archive: archiveOf(dirname(dirname(folder))), prefix: `received/${basename(folder)}/` };
 }
 
 export function isArchived(folder: string): boolean {
-  const place = placeOf(folder);
-  return place !== undefined && place.archive.paths(place.prefix).length > 0;
+  const location = archiveLocationOf(folder);
+  return location !== undefined && location.archive.paths(location.prefix).length > 0;
 }
 
 /** Reads a file from the archive. Callers must try the folder first, because a file can move into the archive at any time. */
 export function archivedFile(folder: string, name: string): Uint8Array | undefined {
-  const place = placeOf(folder);
-  return place?.archive.read(place.prefix + name);
+  const location = archiveLocationOf(folder);
+  return location?.archive.read(location.prefix + name);
 }
 
 /** Whether the home has the data of a purchase. A folder has a temporary name until its data is complete and checked. */

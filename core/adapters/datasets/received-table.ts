@@ -12,7 +12,7 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { type Manifest, manifestHashOf, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
-import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
+import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { checkOrigin } from '../../sharing/seal/origin.ts';
 import { type CheckedSeal, isSealedFor, NOT_SEALED, type SealedFor } from '../../sharing/seal/purpose.ts';
@@ -68,7 +68,7 @@ export async function openTable(
       const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
       const commitment = await commitTable(table, facts, hash, watch);
       if (commitment.root !== expected.datasetRoot) return { ok: false, step: 4, reason: 'the dataset root differs from the chain' };
-      if (expected.asked !== null && (await hasTextOfSameNumber(table, expected.asked.requirement, expected.asked.positions)))
+      if (expected.asked !== null && (await hasCollidingText(table, expected.asked.requirement, expected.asked.positions)))
         return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
       await describeFolder(folder, document);
       kept = true;

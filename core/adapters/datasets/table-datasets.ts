@@ -22,7 +22,7 @@ import { requireSettled } from '../../dataset/import/doubts.ts';
 import { asWritten, type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
-import { fillTable, type TableRoom, tableOf } from '../../dataset/import/rows/filled-table.ts';
+import { fillTable, type TableDestination, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { blocksOf, isRoundedToFit, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
@@ -38,7 +38,7 @@ import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { RemovedReadings } from '../../dataset/table/removed-readings.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
-import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
+import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { Lineage } from '../../sharing/lineage.ts';
@@ -191,7 +191,7 @@ export class TableDatasets extends HomeFolders {
     const named = { ...original, name: fileName ?? original.name };
     const folder = this.importedFiles(datasetId);
     const outliers: ColumnOutliers[] = [];
-    const fill = async (room: TableRoom) => {
+    const fill = async (room: TableDestination) => {
       const filled = await fillTable(reading, kept, room);
       outliers.push(...filled.outliers);
       return filled;
@@ -200,8 +200,8 @@ export class TableDatasets extends HomeFolders {
     await confirmUnitsIn(folder);
     await writeNote(folder, notationName, JSON.stringify({ header: reading.header, ...notationOf(reading.recipe) }));
     const { decisions, questions, losses } = reading;
-    const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
-    const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
+    const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
+    const report = { decisions, questions, losses, chosen: pickedIds.length < found.length ? pickedIds : (names ?? null) };
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
       reading: readingKey(answers),
@@ -215,7 +215,7 @@ export class TableDatasets extends HomeFolders {
   /** Writes a table from memory into a temporary folder. `finishImport` completes it. */
   async writeTable(datasetId: Hex, table: MadeTable, { signal }: TransferOptions): Promise<void> {
     const folder = this.importedFiles(datasetId);
-    const fill = async ({ put }: TableRoom) => {
+    const fill = async ({ put }: TableDestination) => {
       for (const block of blocksOf(table)) put(block);
       return table;
     };
@@ -322,7 +322,7 @@ export class TableDatasets extends HomeFolders {
   }
 
   hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
-    return withTable(this.ownFiles(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
+    return withTable(this.ownFiles(datasetId), (table) => hasCollidingText(table, requirement, positions));
   }
 
   preview({ datasetId, seed }: TableFacts, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
@@ -516,8 +516,8 @@ export class TableDatasets extends HomeFolders {
     const tableKey = { key, label, innerKey: seal?.innerKey };
     if (await holdsNotedPayload(outputPath, tableKey, own, datasetRoot, signal)) return encrypted;
     const expected = { datasetId: facts.datasetId, datasetRoot, asked: null, origin: seal && { owner: seal.owner, sealedFor: null } };
-    const verdict = await openTable(outputPath, checked(own), tableKey, expected, await this.#hash(), options);
-    await rm(checked(own).path, { recursive: true, force: true });
+    const verdict = await openTable(outputPath, checkingFolderOf(own), tableKey, expected, await this.#hash(), options);
+    await rm(checkingFolderOf(own).path, { recursive: true, force: true });
     if (verdict.ok) return encrypted;
     throw new AppError('DATASET_NOT_SOUND', {
       what: say`The encrypted file does not match the dataset: ${verbatim(verdict.reason)}.`,
@@ -536,7 +536,7 @@ export class TableDatasets extends HomeFolders {
   ): Promise<PayloadVerdict> {
     const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
-    const verdict = await openTable(ciphertext, checked(folder), key, expected, await this.#hash(), options);
+    const verdict = await openTable(ciphertext, checkingFolderOf(folder), key, expected, await this.#hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
@@ -547,7 +547,7 @@ export class TableDatasets extends HomeFolders {
       });
     }
     if (verdict.ok) {
-      await renameDurably(checked(folder).path, folder.path);
+      await renameDurably(checkingFolderOf(folder).path, folder.path);
     }
     return verdict;
   }
@@ -555,9 +555,9 @@ export class TableDatasets extends HomeFolders {
   /** Restores the owner's lost dataset folder from the encrypted file. */
   async bringBack(datasetId: Hex, key: TableKey, expected: ExpectedTable, options: TransferOptions): Promise<PayloadVerdict> {
     const folder = this.ownFiles(datasetId);
-    const verdict = await openTable(this.ciphertextPath(datasetId), checked(folder), key, expected, await this.#hash(), options);
+    const verdict = await openTable(this.ciphertextPath(datasetId), checkingFolderOf(folder), key, expected, await this.#hash(), options);
     if (verdict.ok) {
-      await renameDurably(checked(folder).path, folder.path);
+      await renameDurably(checkingFolderOf(folder).path, folder.path);
     }
     return verdict;
   }
@@ -632,7 +632,7 @@ function unlessDamaged<Result>(reading: Promise<Result>, otherwise: Result): Pro
 }
 
 /** Returns the temporary folder in which a payload is checked before it becomes `folder`. */
-function checked(folder: KeyedFolder): KeyedFolder {
+function checkingFolderOf(folder: KeyedFolder): KeyedFolder {
   return { ...folder, path: `${folder.path}.check` };
 }
 

@@ -63,9 +63,9 @@ export class TableFile implements Table, TableBlocks {
   }
 
   /** @throws MalformedTable if the file's frames do not match `shape` */
-  static async open(place: KeyedPath, shape: TableShape): Promise<TableFile> {
+  static async open(location: KeyedPath, shape: TableShape): Promise<TableFile> {
     requireIntegers(shape);
-    const file = await KeyedFile.open(place);
+    const file = await KeyedFile.open(location);
     try {
       const offsets = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
       for (let frame = 0; frame + 1 < offsets.length; frame++) {

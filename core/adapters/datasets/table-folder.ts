@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { TableFacts, TableRoom } from '../../dataset/import/rows/filled-table.ts';
+import type { TableDestination, TableFacts } from '../../dataset/import/rows/filled-table.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { checkedSealSchema } from '../../sharing/seal/purpose.ts';
 import { cancellable } from '../import/scratch-file.ts';
@@ -63,7 +63,7 @@ export interface Original {
 /** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
 export async function writeTableFolder(
   folder: KeyedFolder,
-  fill: (room: TableRoom) => Promise<TableFacts>,
+  fill: (room: TableDestination) => Promise<TableFacts>,
   original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {

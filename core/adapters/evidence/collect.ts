@@ -28,7 +28,7 @@ import { checkCertificates } from '../../sharing/evidence/transactions.ts';
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import type { BlockClient } from '../chain/block-client.ts';
 import { abiOf } from '../chain/contract-artifacts.ts';
-import { asking, findLogs } from '../chain/contract-events.ts';
+import { findLogs, withChainErrors } from '../chain/contract-events.ts';
 import type { ChainProvider } from '../chain/ethers-provider.ts';
 import { decodeOfferCall, marketCodec } from '../chain/trade-calls.ts';
 import type { Follower } from '../chain/verified/follower.ts';
@@ -43,7 +43,7 @@ interface EndedTrade {
 }
 
 /** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
-export const collectEvidence = asking(
+export const collectEvidence = withChainErrors(
   async (provider: ChainProvider, trade: EndedTrade, signal: AbortSignal): Promise<Pick<Evidence, 'chain' | 'readings'>> => {
     const events = mapSteps(eventNames, (name, step) => {
       // Use the last event, because an offer that was made several times was bought in its last version.
@@ -78,7 +78,7 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
     const validatorChanges = await fetchChanges(client, verifier, located.ending.linked.block.header.epoch);
     if (validatorChanges === null || Object.values(certified).includes(null)) return null;
     const steps = mapSteps(located, ({ linked, index }, name) => ({
-      ...cutDown(linked.block, required(certified[name]).certificate.votes, index, verifier),
+      ...toCertifiedTransaction(linked.block, required(certified[name]).certificate.votes, index, verifier),
       receiptProof: receiptProof(linked, index, verifier),
     }));
     const chain: OwnChainEvidence = { kind: 'own', genesis: canonicalJson(await client.genesis()), validatorChanges, steps };
@@ -97,12 +97,12 @@ async function fetchChanges(client: BlockClient, verifier: ChainVerifier, lastEp
     if (certified === null) return null;
     const { block } = verifier.block(certified.block);
     if (block.transactions.length === 0) throw falseReceipt(block.header.height);
-    changes.push(cutDown(block, certified.certificate.votes, block.transactions.length - 1, verifier));
+    changes.push(toCertifiedTransaction(block, certified.certificate.votes, block.transactions.length - 1, verifier));
   }
   return changes;
 }
 
-function cutDown(
+function toCertifiedTransaction(
   { header, transactions }: LinkedBlock['block'],
   votes: Uint8Array,
   index: number,

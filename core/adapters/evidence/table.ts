@@ -16,7 +16,7 @@ import { encodeManifest, readManifest, UnknownPayloadVersion } from '../../datas
 import { MalformedTable, requireTable, type Table } from '../../dataset/table/table.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
-import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
+import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
 import { evidenceNotAvailable } from '../../sharing/evidence/refusals.ts';
 import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
@@ -92,6 +92,6 @@ async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }:
   // Check the conditions directly on the data. The proof shows the same, but this check also catches somebody who can forge proofs.
   const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
   const meetsConditions =
-    isMet(tryColumns(requirement, columns, positions), true) && !(await hasTextOfSameNumber(table, requirement, positions));
+    isMet(tryColumns(requirement, columns, positions), true) && !(await hasCollidingText(table, requirement, positions));
   if (!meetsConditions) throw new VerificationError(say`the table does not meet the conditions`);
 }

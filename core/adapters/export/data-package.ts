@@ -59,9 +59,9 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
     name: PACKAGE_NAME,
     resources: withUniqueNames([...others, own]),
   };
-  const place = known === undefined ? `${file.path}.datapackage.json` : common;
-  await writeFileAtomically(place, utf8(`${visibleJson(JSON.stringify(content, null, 2))}\n`));
-  return place;
+  const packagePath = known === undefined ? `${file.path}.datapackage.json` : common;
+  await writeFileAtomically(packagePath, utf8(`${visibleJson(JSON.stringify(content, null, 2))}\n`));
+  return packagePath;
 }
 
 /** The standard allows only a few ASCII characters in the name of a resource. */

@@ -37,14 +37,14 @@ export async function exportDeliveries(
   const checkColumns = stretch.checks !== undefined;
   let held: HeldColumn[] = stretch.machines === undefined ? [] : fleetColumns([], { columns: stretch.columns, checkColumns });
   async function* pieces() {
-    for (const [place, offerId] of offerIds.entries()) {
+    for (const [index, offerId] of offerIds.entries()) {
       options.signal?.throwIfAborted();
       const table = await open(offerId);
       try {
-        const machine = stretch.machines?.[place];
+        const machine = stretch.machines?.[index];
         if (machine === undefined) held = await widened(held, stretch.columns, table);
         else await assertFits(stretch, machine, table);
-        const { columns, blocks } = fitted(table, held, { machine, check: stretch.checks?.[place] });
+        const { columns, blocks } = fitted(table, held, { machine, check: stretch.checks?.[index] });
         for await (const block of blocks()) yield { columns, block: within(block, stretch) };
       } finally {
         await table.close();

@@ -105,7 +105,7 @@ export async function writePlanned(
       onProgress?.(done, plan.rows);
     }
   }
-  const write = (place: string) => copyToNewFile(bytesOf({ ...plan, blocks }, format), place, 0, options);
+  const write = (outputPath: string) => copyToNewFile(bytesOf({ ...plan, blocks }, format), outputPath, 0, options);
   const copied = await (replaces ? replacing(path, write) : write(path));
   const decimalComma = format === 'csv-comma';
   const file = { ...copied, path, decimalComma, plan, sources, format: decimalComma ? 'csv' : format } as const;

@@ -239,10 +239,10 @@ async function* checkedBytes(
 /** Yields the sealed chunks. All chunks share one buffer, so a chunk is valid only until the caller asks for the next one. */
 async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSealer): AsyncGenerator<Uint8Array> {
   const chunk = new Uint8Array(chunkBytes);
-  const room = new Uint8Array(chunkBytes + aeadTagBytes);
+  const buffer = new Uint8Array(chunkBytes + aeadTagBytes);
   let filled = 0;
   const seal = (last: boolean): Uint8Array => {
-    const sealed = room.subarray(0, filled + aeadTagBytes);
+    const sealed = buffer.subarray(0, filled + aeadTagBytes);
     sealer.seal(sealed, chunk.subarray(0, filled), last);
     filled = 0;
     return sealed;
@@ -267,12 +267,12 @@ async function* openChunks(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
   // Reuse one buffer. Allocating one per chunk would cost more than the decryption.
-  const room = new Uint8Array(chunkBytes + aeadTagBytes);
+  const buffer = new Uint8Array(chunkBytes + aeadTagBytes);
   let offset = start;
   do {
     signal?.throwIfAborted();
     const chunk = opener.nextChunk;
-    const sealed = await readAt(input, offset, Math.min(room.length, end - offset), room);
+    const sealed = await readAt(input, offset, Math.min(buffer.length, end - offset), buffer);
     offset += sealed.length;
     if (sealed.length < aeadTagBytes) throw damaged('truncated', chunk);
     const plaintext = new Uint8Array(sealed.length - aeadTagBytes);
@@ -424,8 +424,8 @@ async function openBackup(path: string): Promise<FileHandle> {
 }
 
 /** Reads `length` bytes from `position`, or fewer if the file ends first. `buffer` is an optional buffer to read into. */
-async function readAt(input: FileHandle, position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
-  const bytes = room?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
+async function readAt(input: FileHandle, position: number, length: number, buffer?: Uint8Array): Promise<Uint8Array> {
+  const bytes = buffer?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
   let filled = 0;
   try {
     while (filled < bytes.length) {

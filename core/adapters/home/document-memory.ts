@@ -4,7 +4,7 @@
  */
 import { decisionsFor } from '../../sharing/document-kinds.ts';
 
-interface Known {
+interface CachedDocument {
   readonly content: Promise<unknown>;
   /** The content as each schema has parsed it. */
   readonly parsed: WeakMap<object, Promise<unknown>>;
@@ -17,7 +17,7 @@ export const NUMEROUS_MAX = 20_000;
 
 export class DocumentMemory {
   readonly #readNames: () => string[];
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, CachedDocument>();
   readonly #lists = new Map<string, string[]>();
   readonly #emptyList: string[] = [];
   /** The names of the cached `isNumerous` documents, the least recently read first. */
@@ -35,7 +35,7 @@ export class DocumentMemory {
    */
   read<Value>(name: string, schema: object, open: () => Promise<unknown>, parse: (content: unknown) => Value): Promise<Value> {
     // Do not cache missing documents. A feed looks up new names for each period, so such entries would accumulate.
-    if (this.#names !== undefined && this.#names[placeOf(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
+    if (this.#names !== undefined && this.#names[lowerBound(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
     const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
     this.#known.set(name, known);
     if (decisionsFor(name)?.isNumerous) this.#noteUse(name);
@@ -52,7 +52,7 @@ export class DocumentMemory {
   list(prefix: string): string[] {
     this.#names ??= this.#readNames();
     // The tilde sorts after every character of a name.
-    const list = this.#lists.get(prefix) ?? this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
+    const list = this.#lists.get(prefix) ?? this.#names.slice(lowerBound(this.#names, prefix), lowerBound(this.#names, `${prefix}~`));
     // Do not cache empty lists. Each offer uses prefixes of its own, so they would accumulate.
     if (list.length === 0) return this.#emptyList;
     this.#lists.set(prefix, list);
@@ -63,8 +63,8 @@ export class DocumentMemory {
   changed(name: string, exists: boolean): void {
     this.#forget(name);
     if (this.#names === undefined) return;
-    const place = placeOf(this.#names, name);
-    this.#names.splice(place, this.#names[place] === name ? 1 : 0, ...(exists ? [name] : []));
+    const position = lowerBound(this.#names, name);
+    this.#names.splice(position, this.#names[position] === name ? 1 : 0, ...(exists ? [name] : []));
   }
 
   /** Like {@link changed} for many removals, but passes over the list of names only once. */
@@ -72,8 +72,8 @@ export class DocumentMemory {
     for (const name of gone) this.#forget(name);
     const names = this.#names;
     if (names === undefined) return;
-    const places = new Set(gone.map((name) => placeOf(names, name)).filter((place, index) => names[place] === gone[index]));
-    this.#names = names.filter((_, place) => !places.has(place));
+    const positions = new Set(gone.map((name) => lowerBound(names, name)).filter((position, index) => names[position] === gone[index]));
+    this.#names = names.filter((_, position) => !positions.has(position));
   }
 
   #forget(name: string): void {
@@ -93,7 +93,7 @@ export class DocumentMemory {
 }
 
 /** Returns the number of names that sort before `name`. */
-function placeOf(names: readonly string[], name: string): number {
+function lowerBound(names: readonly string[], name: string): number {
   let low = 0;
   let high = names.length;
   while (low < high) {

@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { kindOf } from '../../sharing/document-kinds.ts';
 import type { Documents, StoredDocument } from '../../sharing/documents.ts';
-import { type HomeStore, placesOf } from './home-store.ts';
+import { type HomeStore, invalidFieldsOf } from './home-store.ts';
 
 export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' | 'list'>): Documents {
   return {
@@ -22,7 +22,7 @@ export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' 
         throw new AppError(
           'DOCUMENT_NOT_SAVED',
           {
-            what: say`The document ${name} would be unreadable after saving (${placesOf(error)}).`,
+            what: say`The document ${name} would be unreadable after saving (${invalidFieldsOf(error)}).`,
             consequence: 'The document was not saved. The last saved version is unchanged.',
             remedy: 'Repeat the step with shorter names and texts. If that does not help, report the fault.',
           },

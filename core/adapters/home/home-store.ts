@@ -507,14 +507,14 @@ async function openHomeKey(
 }
 
 /** Returns the paths of the invalid fields. Zod's own message is not used, because it may quote a secret value. */
-export function placesOf(error: z.ZodError): string {
+export function invalidFieldsOf(error: z.ZodError): string {
   return error.issues.map((issue) => issue.path.join('.') || 'the whole document').join(', ');
 }
 
 function parseDocument<T>(name: string, schema: z.ZodType<T>, value: unknown): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  const places = placesOf(parsed.error);
+  const places = invalidFieldsOf(parsed.error);
   throw new AppError(
     'HOME_DOCUMENT_INVALID',
     {

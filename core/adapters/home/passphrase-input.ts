@@ -211,8 +211,8 @@ class EditedLine {
     }
   }
 
-  #moveTo(place: number): void {
-    this.#cursor = Math.min(Math.max(place, 0), this.length);
+  #moveTo(position: number): void {
+    this.#cursor = Math.min(Math.max(position, 0), this.length);
   }
 
   #remove(from: number, to: number): void {

@@ -26,7 +26,7 @@ const DOCUMENT_PART = /^\/?(\[content_types\]\.xml|_rels\/\.rels|xl\/workbook\.\
  * Returns the data files in an archive, or the file itself if it is not an archive. Refuses more than `filesMax` files.
  * @throws AppError `DATASET_*`
  */
-export async function unpacked(file: InputFile, most = ENTRIES_MAX): Promise<Listing> {
+export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise<Listing> {
   const head = await headOf(file);
   const itself = { files: [file], skipped: [] };
   if (head.startsWith('\x1f\x8b')) return { files: [gunzipped(file)], skipped: [] };
@@ -38,7 +38,7 @@ export async function unpacked(file: InputFile, most = ENTRIES_MAX): Promise<Lis
     return null;
   });
   if (directory === null || directory.entries.some(({ name }) => DOCUMENT_PART.test(name))) return itself;
-  const { files, skipped } = dataAmong(file.name, withoutTopFolder(directory.entries), most);
+  const { files, skipped } = dataAmong(file.name, withoutTopFolder(directory.entries), filesMax);
   const bytes = files.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0);
   requireBounded(bytes, archive.size);
   const members = files.map(({ name, entry }) => ({ ...file, name, unpack: () => entryPieces(directory.zip, entry) }));

@@ -66,7 +66,7 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
   const decoded = (encoding: Encoding) => new TextDecoder(encoding).decode(bytes);
   if (foreignCount(decoded('windows-1252').replaceAll(western, '')) === 0) return { encoding: 'windows-1252', questions: [] };
   const ranked = await rankedTexts(bytes);
-  const possible = ranked.filter(({ text }, place) => !noText.test(text) && ranked.findIndex((other) => other.text === text) === place);
+  const possible = ranked.filter(({ text }, rank) => !noText.test(text) && ranked.findIndex((other) => other.text === text) === rank);
   // A file in UTF-8 may have a few damaged bytes. Any other encoding would garble all its other characters.
   const utf8 = decoded('utf-8');
   const isDamaged = foreignCount(utf8.replaceAll('\ufffd', '')) > foreignCount(utf8) / 2;
@@ -75,8 +75,8 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
   const isSure = foreignCount(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);
   if (isSure) return { encoding: best.encoding, questions: [] };
   const cells = possible.map(({ text }) => text.match(/\S*\P{ASCII}\S*/gu) ?? []);
-  const choices = possible.map(({ encoding }, place) => {
-    const differing = cells[place]?.filter((cell, index) => cell !== cells[place === 0 ? 1 : 0]?.[index]) ?? [];
+  const choices = possible.map(({ encoding }, rank) => {
+    const differing = cells[rank]?.filter((cell, index) => cell !== cells[rank === 0 ? 1 : 0]?.[index]) ?? [];
     return say`${[...differing.join(', ')].slice(0, EXAMPLE_LENGTH).join('')} (${encodingName(encoding)})`;
   });
   const about = say`The file does not name its encoding. Which of these texts is right?`;

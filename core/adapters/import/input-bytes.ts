@@ -5,7 +5,7 @@
 import { tooMuchPacked } from '../../dataset/import/refusals.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 
-export interface InputPlace extends KeyedPath {
+export interface InputLocation extends KeyedPath {
   /** Set for a file in an archive. Each call streams it from its start. */
   readonly unpack?: () => AsyncIterable<Uint8Array>;
   /** The bytes of a small file at `path`, if they were read already. */
@@ -20,49 +20,49 @@ const CONTENT_BYTES_MAX = 16 * 1024;
 /** Workbooks and Parquet files cannot be read as a stream, so one in an archive is unpacked into memory. */
 const IN_MEMORY_BYTES_MAX = 100_000_000;
 
-export function piecesOf(place: InputPlace, size?: number): AsyncIterable<Uint8Array> {
-  return place.unpack?.() ?? storedPieces(place, size);
+export function piecesOf(input: InputLocation, size?: number): AsyncIterable<Uint8Array> {
+  return input.unpack?.() ?? storedPieces(input, size);
 }
 
 /** Yields the bytes at `path`, without unpacking them. */
-export async function* storedPieces(place: InputPlace, size?: number): AsyncGenerator<Uint8Array> {
-  if (place.content === undefined) yield* KeyedFile.pieces(place, size);
-  else if (place.content.length > 0) yield place.content;
+export async function* storedPieces(input: InputLocation, size?: number): AsyncGenerator<Uint8Array> {
+  if (input.content === undefined) yield* KeyedFile.pieces(input, size);
+  else if (input.content.length > 0) yield input.content;
 }
 
 /** Reads a small file into `content` once, because opening it again and again would cost more than all other work on it. */
-export async function withContent<Place extends InputPlace>(place: Place): Promise<Place> {
-  const file = await KeyedFile.open(place);
+export async function withContent<Input extends InputLocation>(input: Input): Promise<Input> {
+  const file = await KeyedFile.open(input);
   try {
-    return file.size > CONTENT_BYTES_MAX ? place : { ...place, content: await file.read(0, file.size) };
+    return file.size > CONTENT_BYTES_MAX ? input : { ...input, content: await file.read(0, file.size) };
   } finally {
     await file.close();
   }
 }
 
 /** Returns the first bytes as Latin-1. */
-export async function headOf(place: InputPlace): Promise<string> {
-  for await (const piece of piecesOf(place, HEAD_BYTES)) return Buffer.from(piece.subarray(0, HEAD_BYTES)).toString('latin1');
+export async function headOf(input: InputLocation): Promise<string> {
+  for await (const piece of piecesOf(input, HEAD_BYTES)) return Buffer.from(piece.subarray(0, HEAD_BYTES)).toString('latin1');
   return '';
 }
 
 /** Gives random access to a file on the disk. Each read opens the file, so the result can be kept and needs no closing. */
-export async function reopenedBytes(place: KeyedPath): Promise<RandomBytes> {
-  const opened = await KeyedFile.open(place);
+export async function reopenedBytes(location: KeyedPath): Promise<RandomBytes> {
+  const opened = await KeyedFile.open(location);
   await opened.close();
   const read: RandomBytes['read'] = async (position, length) => {
-    const file = await KeyedFile.open(place);
+    const file = await KeyedFile.open(location);
     return file.read(position, length).finally(() => file.close());
   };
   return { size: opened.size, read };
 }
 
 /** Opens an input for random access. @throws AppError `DATASET_TOO_LARGE` */
-export async function openBytes(place: InputPlace): Promise<InputBytes> {
-  if (place.unpack === undefined) return KeyedFile.open(place);
+export async function openBytes(input: InputLocation): Promise<InputBytes> {
+  if (input.unpack === undefined) return KeyedFile.open(input);
   const pieces: Uint8Array[] = [];
   let size = 0;
-  for await (const piece of place.unpack()) {
+  for await (const piece of input.unpack()) {
     size += piece.length;
     if (size > IN_MEMORY_BYTES_MAX) throw tooMuchPacked();
     pieces.push(piece);

@@ -8,14 +8,14 @@ import { isNamedAsArchive, isNamedAsData } from '../../dataset/import/formats/fi
 import { isNamedAsMeasurement } from '../../dataset/import/formats/unread-formats.ts';
 import { noDataFiles, noFile, tooManyFiles, unreadable } from '../../dataset/import/refusals.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { type InputPlace, storedPieces, withContent } from './input-bytes.ts';
+import { type InputLocation, storedPieces, withContent } from './input-bytes.ts';
 
-export interface InputFile extends InputPlace {
+export interface InputFile extends InputLocation {
   readonly name: string;
 }
 
 /** A file that is being read. */
-export interface SourceFile extends InputPlace {
+export interface SourceFile extends InputLocation {
   /** Receives the progress of reading. `done` and `total` may use any unit. If this callback throws, reading stops. */
   readonly onRead: (done: number, total: number) => void;
 }
@@ -95,12 +95,12 @@ async function filesBelow(folder: string, prefix: string, files: InputFile[] = [
 export function dataAmong<File extends { readonly name: string }>(
   container: string,
   all: readonly File[],
-  most = FILES_MAX,
+  filesMax = FILES_MAX,
 ): Listing<File> {
   const naturalOrder = new Intl.Collator('en', { numeric: true });
   const isData = ({ name }: File) => (isNamedAsData(name) || isNamedAsArchive(name)) && !DESCRIPTION.test(name);
   const visible = all.filter(({ name }) => !HIDDEN.test(name));
-  if (visible.filter(isData).length > most) throw tooManyFiles(most);
+  if (visible.filter(isData).length > filesMax) throw tooManyFiles(filesMax);
   visible.sort((left, right) => naturalOrder.compare(left.name, right.name));
   // If there is no readable data, keep the files in a measurement program's own format.
   // Reading them fails with an error that says how to export them.

@@ -8,13 +8,13 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { withNames } from '../../dataset/import/columns/renaming.ts';
 import { formatRefusal } from '../../dataset/import/formats/unread-formats.ts';
 import { inRange } from '../../dataset/import/layout/tables.ts';
-import { asWritten, type ImportOptions, placeOptions } from '../../dataset/import/options.ts';
+import { asWritten, type ImportOptions, tableLocationOptions } from '../../dataset/import/options.ts';
 import type { NamedSource, RowSource } from '../../dataset/import/plan.ts';
 import { headerOf, readFiles, withoutIdle } from '../../dataset/import/read-files.ts';
 import { readTable } from '../../dataset/import/reading.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, tooManyFiles, unreadable } from '../../dataset/import/refusals.ts';
-import { named } from '../../dataset/import/rows/joined-rows.ts';
+import { withFileNameInErrors } from '../../dataset/import/rows/joined-rows.ts';
 import { requireReadable, requireRecordable, widthOf } from '../../dataset/import/width.ts';
 import { titleList } from '../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
@@ -43,7 +43,8 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
     return { ...read, packedBeside, decisions: [...notes, ...read.decisions] };
   });
   const reading = withNames(found, importOptions);
-  const isAsFound = reading.recipe.source.tables === undefined && [...placeOptions, 'unitsLine'].every((name) => !(name in importOptions));
+  const isAsFound =
+    reading.recipe.source.tables === undefined && [...tableLocationOptions, 'unitsLine'].every((name) => !(name in importOptions));
   return isAsFound ? reading : { ...reading, header: await readHeader(inputs, importOptions) };
 }
 
@@ -84,7 +85,7 @@ async function withSources<Result>(
   const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
   // Errors name the file in which they occur, unless the user has passed exactly this one file.
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
-  const within: typeof named = isAlone ? (_, run) => run() : named;
+  const within: typeof withFileNameInErrors = isAlone ? (_, run) => run() : withFileNameInErrors;
   const sources: NamedSource[] = [];
   const progress = new FilesProgress(files.length, onProgress);
   let path = '';
@@ -124,7 +125,7 @@ async function filesOf(listed: Listing): Promise<Listing & { readonly packedBesi
   const files: InputFile[] = [];
   const packedBeside: (readonly string[])[] = [];
   for (const file of listed.files) {
-    const inner = await named(file.name, () => membersOf(file)).catch((error: unknown) => {
+    const inner = await withFileNameInErrors(file.name, () => membersOf(file)).catch((error: unknown) => {
       throw unreadable(file.path, error);
     });
     if (files.length + inner.files.length > FILES_MAX) throw tooManyFiles(FILES_MAX);

@@ -1,6 +1,13 @@
 /** Reads rows from JSON and JSON Lines files. If the file contains a list of records, we read one record at a time. */
 import { say } from '../../base/sentence.ts';
-import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/formats/json-records.ts';
+import {
+  columnLists,
+  type Json,
+  LongNumber,
+  locateRecords,
+  RecordReader,
+  rowsOfRecord,
+} from '../../dataset/import/formats/json-records.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import type { RowSource } from '../../dataset/import/plan.ts';
 import { brokenJson, noRecords, noRows, rowTooLong } from '../../dataset/import/refusals.ts';
@@ -19,15 +26,15 @@ export function isJson(text: string): boolean {
 
 /** @throws AppError `DATASET_JSON_MALFORMED`, `DATASET_EMPTY` */
 export async function jsonRows(file: TextFile, importOptions: ImportOptions): Promise<RowSource> {
-  const place = placeOf(file.beginning);
-  if (place === null) return columnRows(file, importOptions);
+  const position = locateRecords(file.beginning);
+  if (position === null) return columnRows(file, importOptions);
   const decisions = [
     ...encodingDecisions(file),
-    ...(place.path === '' ? [] : [say`The rows come from the list "${place.path}". The rest of the file is left out.`]),
+    ...(position.path === '' ? [] : [say`The rows come from the list "${position.path}". The rest of the file is left out.`]),
   ];
   const eachRecord = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
-    const reader = new RecordReader(place.start, (text, line) => {
-      for (const cells of parsed(() => rowsOfRecord(text, place.inner), line)) visit(cells, line);
+    const reader = new RecordReader(position.start, (text, line) => {
+      for (const cells of parsed(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
     });
     for await (const piece of textOf(file)) {
       reader.push(piece);
@@ -49,13 +56,13 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
-  const places = new Map(columns.map((name, place) => [name, place]));
+  const columnIndexes = new Map(columns.map((name, position) => [name, position]));
   const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => {
     const texts = new Array<string>(columns.length).fill('');
     for (const [name, value] of cells) {
       // A file that grows may have got another key since the first pass.
-      const place = places.get(name);
-      if (place !== undefined) texts[place] = cellText(value, mark);
+      const position = columnIndexes.get(name);
+      if (position !== undefined) texts[position] = cellText(value, mark);
     }
     return texts;
   };
@@ -64,9 +71,9 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
     importOptions,
   );
   const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
-  const before = file.beginning.slice(0, place.start);
+  const before = file.beginning.slice(0, position.start);
   const [, listed] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["[^\]]*\])/.exec(file.beginning) ?? [];
-  const isList = place.inner === null && /^\s*\[/.test(file.beginning.slice(place.start));
+  const isList = position.inner === null && /^\s*\[/.test(file.beginning.slice(position.start));
   if (!isList) {
     const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
     const unit = parsed(() => JSON.parse(quoted) as string | null, 1);

@@ -41,8 +41,8 @@ export function firstOf(notations: readonly (Notation | undefined)[]): Notation 
 }
 
 /** Throws unless the file is read like the earlier ones, or the owner has chosen how to read it. @throws AppError `IMPORT_NEEDS_OWNER` */
-export async function requireNotation(recipe: Recipe, earlier: Notation, answers: ImportOptions, isPartlyStored = false) {
-  const { dateOrder, decimalMark } = answers;
+export async function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions, isPartlyStored = false) {
+  const { dateOrder, decimalMark } = importOptions;
   const chooseOrder = isPartlyStored ? say`If the stored rows of this file have wrong dates, reset its series first. ${byHand}` : byHand;
   const { plan } = recipe;
   const date = orderedDate(plan);

@@ -47,8 +47,8 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
   };
 }
 
-async function withFile<Result>(place: SourceFile, work: (file: InputBytes) => Promise<Result>): Promise<Result> {
-  const file = await openBytes(place);
+async function withFile<Result>(source: SourceFile, work: (file: InputBytes) => Promise<Result>): Promise<Result> {
+  const file = await openBytes(source);
   try {
     return await work(file);
   } finally {
@@ -74,16 +74,16 @@ async function readRows(
   groups: readonly RowGroup[],
   columns: readonly ParquetColumn[],
   sink: RowSink,
-  most: number,
+  rowsMax: number,
   onRead?: SourceFile['onRead'],
 ): Promise<void> {
   let row = 0;
   for (const group of groups) {
-    if (row === most) return;
-    onRead?.(row, most);
+    if (row === rowsMax) return;
+    onRead?.(row, rowsMax);
     const readers: (() => string)[] = [];
     for (const column of columns) readers.push(await cellsOf(file, group, column).catch(failed));
-    for (const end = Math.min(most, row + Number(group.num_rows)); row < end; ) sink(nextRow(readers), ++row);
+    for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end; ) sink(nextRow(readers), ++row);
   }
 }
 

@@ -193,9 +193,9 @@ async function streamEnds(pieces: AsyncIterable<Uint8Array>, { onRead }: SourceF
   return { size, beginning: Buffer.concat(first).subarray(0, BEGINNING_BYTES), end: Buffer.concat(last).subarray(-END_BYTES - (size % 2)) };
 }
 
-async function readEnds(place: SourceFile): Promise<Ends> {
-  if ((place.unpack ?? place.content) !== undefined) return streamEnds(piecesOf(place), place);
-  const file = await KeyedFile.open(place);
+async function readEnds(source: SourceFile): Promise<Ends> {
+  if ((source.unpack ?? source.content) !== undefined) return streamEnds(piecesOf(source), source);
+  const file = await KeyedFile.open(source);
   try {
     const { size } = file;
     // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.

@@ -66,7 +66,7 @@ export class Batch implements HoldSink {
   readonly #earlier: Problems;
   readonly #latestMs: number;
   #bytes = Buffer.allocUnsafe(2048);
-  #view = viewOf(this.#bytes);
+  #view = toDataView(this.#bytes);
   #length = 0;
 
   constructor(register: SeriesRegister, earlier: Problems, nowMs: number) {
@@ -176,12 +176,12 @@ export class Batch implements HoldSink {
     this.#length += 8;
   }
 
-  #write(place: number, ms: number, ns: number, value: ReadingValue, flags: number): void {
+  #write(seriesIndex: number, ms: number, ns: number, value: ReadingValue, flags: number): void {
     const text = typeof value === 'number' ? '' : typeof value === 'string' ? value : `${value.digits}e${value.exponent}`;
     const at = this.#length;
     this.#makeRoom(at + VALUE_AT + 16 + 3 * text.length);
     const view = this.#view;
-    view.setUint16(at, place, true);
+    view.setUint16(at, seriesIndex, true);
     view.setFloat64(at + 2, ms, true);
     view.setUint32(at + 10, ns | ((flags | (typeof value === 'number' ? DOUBLE : typeof value === 'string' ? TEXT : DECIMAL)) << 24), true);
     if (typeof value === 'number') {
@@ -270,7 +270,7 @@ export class Batch implements HoldSink {
     const larger = Buffer.allocUnsafe(2 * length);
     this.#bytes.copy(larger, 0, 0, this.#length);
     this.#bytes = larger;
-    this.#view = viewOf(larger);
+    this.#view = toDataView(larger);
   }
 }
 
@@ -284,23 +284,26 @@ export class Frame {
   /** The writer passes `head`, which it already has, to avoid parsing it again. */
   constructor(bytes: Buffer, head?: FrameHead) {
     this.#bytes = bytes;
-    this.#view = viewOf(bytes);
+    this.#view = toDataView(bytes);
     this.#first = 4 + bytes.readUInt32LE(0);
     this.head = head ?? JSON.parse(bytes.toString('utf8', 4, this.#first));
   }
 
   /** Visits the records in the order of their arrival. `at` is for {@link nsAt} and {@link valueAt}. */
-  each(visit: (place: number, ms: number, at: number) => void, visitHeld: (place: number, held: Held, isWithdrawn: boolean) => void): void {
+  each(
+    visit: (seriesIndex: number, ms: number, at: number) => void,
+    visitHeld: (seriesIndex: number, held: Held, isWithdrawn: boolean) => void,
+  ): void {
     const view = this.#view;
     for (let at = this.#first; at < view.byteLength; ) {
-      const place = view.getUint16(at, true);
+      const seriesIndex = view.getUint16(at, true);
       const ms = view.getFloat64(at + 2, true);
       const type = view.getUint8(at + 13);
       const end = at + VALUE_AT + ((type & TYPE_MASK) === DOUBLE ? 8 : 4 + view.getUint32(at + VALUE_AT, true));
       if (type & HELD) {
         const fromNs = BigInt(ms) * NS_PER_MS + BigInt(this.nsAt(at));
-        visitHeld(place, { fromNs, toNs: view.getBigInt64(end, true), value: this.valueAt(at) }, (type & WITHDRAWN) !== 0);
-      } else visit(place, ms, at);
+        visitHeld(seriesIndex, { fromNs, toNs: view.getBigInt64(end, true), value: this.valueAt(at) }, (type & WITHDRAWN) !== 0);
+      } else visit(seriesIndex, ms, at);
       at = type & HELD ? end + 8 : end;
     }
   }
@@ -356,6 +359,6 @@ function exampleOf({ unit }: SeriesName, ms: number, value: ReadingValue): strin
   return [text, unit, time && `(${time})`].filter(Boolean).join(' ');
 }
 
-function viewOf(bytes: Buffer): DataView {
+function toDataView(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -29,7 +29,7 @@ import type { CountedGap, Problem } from './problems.ts';
 import {
   cursorAt,
   HEADER_BYTES,
-  type JournalPlace,
+  type JournalLocation,
   offsetOf,
   SegmentCipher,
   segmentOf,
@@ -83,7 +83,7 @@ export interface JournalLayout {
   readonly summaries: KeyedFolder;
 }
 
-interface Stretch {
+interface FrameQuery {
   readonly series: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
@@ -97,7 +97,7 @@ export class Journal implements JournalReader {
    * The caller must set this, because the journal's files show a reset only with the series' next reading.
    */
   resets: ReadonlyMap<string, number> = new Map();
-  readonly #place: JournalPlace;
+  readonly #location: JournalLocation;
   readonly #mutex = createQueue();
   /** Lets only one caller at a time load a segment into memory, because all feeds of a source read at the end of an hour. */
   readonly #reading = createQueue();
@@ -105,8 +105,8 @@ export class Journal implements JournalReader {
   /** The merged summaries of all finished segments. */
   #finished = new Summary();
 
-  constructor(place: JournalPlace) {
-    this.#place = place;
+  constructor(location: JournalLocation) {
+    this.#location = location;
   }
 
   contents(): Promise<JournalContents> {
@@ -150,7 +150,7 @@ export class Journal implements JournalReader {
       await this.#catchUp();
       const spans = [...this.#segments].flatMap(([number, segment]) => spansOf(number, segment));
       const epochs = [...this.#epochsOf([...this.#finished.series.keys(), ...this.resets.keys()])].filter(([, epoch]) => epoch > 0);
-      const summaries = summariesIn({ path: this.#place.folder, key: this.#place.key });
+      const summaries = summariesIn({ path: this.#location.folder, key: this.#location.key });
       return { spans, cursor: spans.at(-1)?.cursor ?? 0, epochs: JSON.stringify(epochs.sort()), summaries };
     });
   }
@@ -169,11 +169,11 @@ export class Journal implements JournalReader {
         return minute;
       };
       frame.each(
-        (place, ms, at) => {
-          if (isWanted[place] && ms >= fromMs) minuteAt(ms, frame.isRepeatedAt(at)).count++;
+        (seriesIndex, ms, at) => {
+          if (isWanted[seriesIndex] && ms >= fromMs) minuteAt(ms, frame.isRepeatedAt(at)).count++;
         },
-        (place, held, isWithdrawn) => {
-          if (!isWanted[place] || isWithdrawn) return;
+        (seriesIndex, held, isWithdrawn) => {
+          if (!isWanted[seriesIndex] || isWithdrawn) return;
           const [firstMs, lastMs] = millisecondsOf(held);
           for (let ms = Math.max(firstMs, fromMs); ms <= lastMs; ms += MINUTE_MS - (ms % MINUTE_MS)) minuteAt(ms).hasHeld = true;
         },
@@ -186,18 +186,18 @@ export class Journal implements JournalReader {
     const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [] } as Unsorted]));
     let count = 0;
     await this.#visit({ series, fromMs, toMs, since: 0, until }, (frame, isWanted) => {
-      const targets = frame.head.series.map(({ name }, place) => (isWanted[place] ? found.get(name) : undefined));
+      const targets = frame.head.series.map(({ name }, seriesIndex) => (isWanted[seriesIndex] ? found.get(name) : undefined));
       frame.each(
-        (place, ms, at) => {
-          const target = targets[place];
+        (seriesIndex, ms, at) => {
+          const target = targets[seriesIndex];
           if (target === undefined || ms < fromMs || ms >= toMs) return;
           if (++count > READINGS_MAX) throw tooLarge();
           target.ms.push(ms);
           target.ns.push(frame.nsAt(at));
           target.values.push(frame.valueAt(at));
         },
-        (place, held, isWithdrawn) => {
-          const target = targets[place];
+        (seriesIndex, held, isWithdrawn) => {
+          const target = targets[seriesIndex];
           if (target === undefined) return;
           const [firstMs, lastMs] = millisecondsOf(held);
           if (lastMs < fromMs || firstMs >= toMs) return;
@@ -216,7 +216,7 @@ export class Journal implements JournalReader {
    * Returns the cursor of the journal's end.
    */
   async #visit(
-    { series, fromMs, toMs, since, until }: Stretch,
+    { series, fromMs, toMs, since, until }: FrameQuery,
     visit: (frame: Frame, isWanted: readonly boolean[], cursor: Cursor) => void,
   ): Promise<Cursor> {
     const isWanted = (hour: number) => (hour + 1) * HOUR_MS > fromMs && hour * HOUR_MS < toMs;
@@ -238,7 +238,7 @@ export class Journal implements JournalReader {
           if (wanted.includes(true) && cursorAt(number, each.start) < until) visit(each.frame, wanted, cursorAt(number, each.start));
           reached = each.end;
         }
-        if (reached < end) throw damaged(segmentPath(this.#place, number));
+        if (reached < end) throw damaged(segmentPath(this.#location, number));
       });
     }
     return last;
@@ -251,19 +251,19 @@ export class Journal implements JournalReader {
   }
 
   async #catchUp(): Promise<void> {
-    const names = (await readdir(this.#place.folder).catch(unlessMissing)) ?? [];
+    const names = (await readdir(this.#location.folder).catch(unlessMissing)) ?? [];
     const numbers = segmentsIn(names);
     const files = new Set(names);
     const known = [...this.#segments.keys()];
-    if (known.some((number, place) => numbers[place] !== number)) {
+    if (known.some((number, index) => numbers[index] !== number)) {
       this.#segments.clear();
       this.#finished = new Summary();
     }
     for (const number of numbers) {
       const segment = this.#segments.get(number);
       if (segment !== undefined && segment.growing === undefined) continue;
-      const sealed = files.has(summaryName(number)) ? await readFile(summaryPath(this.#place, number)).catch(unlessMissing) : undefined;
-      const stored = sealed && Summary.open(this.#place.key, number, sealed);
+      const sealed = files.has(summaryName(number)) ? await readFile(summaryPath(this.#location, number)).catch(unlessMissing) : undefined;
+      const stored = sealed && Summary.open(this.#location.key, number, sealed);
       const summary = stored ?? segment?.growing ?? new Summary();
       if (stored) this.#finished.merge(stored);
       else for (const { frame, end } of (await this.#framesOf(number, summary.end, Infinity)) ?? []) summary.add(frame, end);
@@ -278,7 +278,7 @@ export class Journal implements JournalReader {
 
   /** Decrypts a segment's frames between two offsets. Returns undefined if the writer has just deleted the segment. */
   async #framesOf(number: number, from: number, to: number): Promise<ReturnType<SegmentCipher['frames']> | undefined> {
-    const file = await open(segmentPath(this.#place, number)).catch(unlessMissing);
+    const file = await open(segmentPath(this.#location, number)).catch(unlessMissing);
     if (file === undefined) return undefined;
     try {
       const bytesAt = async (position: number, length: number) => {
@@ -286,7 +286,7 @@ export class Journal implements JournalReader {
         return buffer.subarray(0, bytesRead);
       };
       const length = Math.max(0, Math.min(to, (await file.stat()).size) - from);
-      return new SegmentCipher(this.#place.key, number, await bytesAt(0, HEADER_BYTES)).frames(await bytesAt(from, length), from);
+      return new SegmentCipher(this.#location.key, number, await bytesAt(0, HEADER_BYTES)).frames(await bytesAt(from, length), from);
     } finally {
       await file.close();
     }
@@ -320,9 +320,9 @@ interface Unsorted {
 function sorted({ ms, ns, values, held }: Unsorted): Omit<SeriesReadings, 'name'> {
   const compare = (a: number, b: number) => (ms[a] as number) - (ms[b] as number) || (ns[a] as number) - (ns[b] as number);
   const order = ms.map((_, index) => index).sort(compare);
-  const kept = order.filter((index, place) => place === order.length - 1 || compare(index, order[place + 1] as number) !== 0);
+  const kept = order.filter((index, rank) => rank === order.length - 1 || compare(index, order[rank + 1] as number) !== 0);
   const timesNs = new BigInt64Array(kept.length);
-  for (const [place, index] of kept.entries()) timesNs[place] = BigInt(ms[index] as number) * NS_PER_MS + BigInt(ns[index] as number);
+  for (const [rank, index] of kept.entries()) timesNs[rank] = BigInt(ms[index] as number) * NS_PER_MS + BigInt(ns[index] as number);
   return { timesNs, values: kept.map((index) => values[index] as ReadingValue), ...(held.length > 0 && { held }) };
 }
 

@@ -27,7 +27,7 @@ import { Problems } from './problems.ts';
 import {
   cursorAt,
   HEADER_BYTES,
-  type JournalPlace,
+  type JournalLocation,
   SEGMENT_BYTES_MAX,
   SegmentCipher,
   segmentOf,
@@ -83,7 +83,7 @@ export class JournalWriter {
   /** `onStored` is called when readings have reached the disk. `onRefused` is called with each error that prevents this. */
   onStored: () => void = () => undefined;
   onRefused: (error: unknown) => void = () => undefined;
-  readonly #place: JournalPlace;
+  readonly #location: JournalLocation;
   readonly #clocks: JournalClocks;
   readonly #startMs: number;
   readonly #problems = new Problems();
@@ -95,15 +95,15 @@ export class JournalWriter {
   #hasReadings = false;
 
   /** @throws AppError `DISK_*` */
-  constructor(place: JournalPlace, retention: Retention, clocks = systemClocks) {
-    this.#place = place;
+  constructor(location: JournalLocation, retention: Retention, clocks = systemClocks) {
+    this.#location = location;
     this.retention = retention;
     this.#clocks = clocks;
     this.#startMs = clocks.wallMs() - clocks.steadyMs();
     this.#writing(() => {
-      mkdirSync(place.folder, { recursive: true, mode: 0o700 });
-      for (const folder of [dirname(place.folder), dirname(dirname(place.folder))]) flushFolder(folder);
-      for (const number of segmentsIn(readdirSync(place.folder))) this.#restore(number, this.#takeIn(number));
+      mkdirSync(location.folder, { recursive: true, mode: 0o700 });
+      for (const folder of [dirname(location.folder), dirname(dirname(location.folder))]) flushFolder(folder);
+      for (const number of segmentsIn(readdirSync(location.folder))) this.#restore(number, this.#takeIn(number));
     });
   }
 
@@ -209,18 +209,18 @@ export class JournalWriter {
   }
 
   #begin(): OpenSegment {
-    const { bavail, blocks, bsize } = statfsSync(this.#place.folder);
+    const { bavail, blocks, bsize } = statfsSync(this.#location.folder);
     if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
     // Derive the segment's number from the time.
     // A restored backup has the feeds' cursors but no journal, and new segments must come after those cursors.
     const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
     this.#number = Math.max(this.#number + 1, byTime, segmentOf(this.retention.neededFrom ?? 0) + 1);
-    const cipher = new SegmentCipher(this.#place.key, this.#number);
-    const path = segmentPath(this.#place, this.#number);
+    const cipher = new SegmentCipher(this.#location.key, this.#number);
+    const path = segmentPath(this.#location, this.#number);
     const file = openSync(path, 'wx', 0o600);
     try {
       writeFileSync(file, cipher.header);
-      flushFolder(this.#place.folder);
+      flushFolder(this.#location.folder);
     } catch (error) {
       closeSync(file);
       rmSync(path);
@@ -232,16 +232,16 @@ export class JournalWriter {
 
   /** Registers a finished segment, and writes its summary file if that is missing. An empty segment is deleted. */
   #takeIn(number: number, written?: Summary): Summary {
-    const path = summaryPath(this.#place, number);
+    const path = summaryPath(this.#location, number);
     const sealed = existsSync(path) ? readFileSync(path) : new Uint8Array();
-    const stored = Summary.open(this.#place.key, number, sealed);
+    const stored = Summary.open(this.#location.key, number, sealed);
     const summary = stored ?? written ?? this.#summarise(number);
     this.#number = number;
     if (summary.end === HEADER_BYTES) {
       this.#remove(number);
       return summary;
     }
-    const fresh = stored ? sealed : summary.seal(this.#place.key, number);
+    const fresh = stored ? sealed : summary.seal(this.#location.key, number);
     this.#finished.push({
       number,
       end: summary.end,
@@ -272,13 +272,13 @@ export class JournalWriter {
   }
 
   #summarise(number: number): Summary {
-    const file = openSync(segmentPath(this.#place, number), 'r+');
+    const file = openSync(segmentPath(this.#location, number), 'r+');
     try {
       // Flush first, because a killed writer's last frames may not be on disk yet.
       // The summary must not include frames that a power cut could lose.
       fdatasyncSync(file);
       const bytes = readFileSync(file);
-      const cipher = new SegmentCipher(this.#place.key, number, bytes.subarray(0, HEADER_BYTES));
+      const cipher = new SegmentCipher(this.#location.key, number, bytes.subarray(0, HEADER_BYTES));
       const summary = new Summary();
       for (const { frame, end } of cipher.frames(bytes.subarray(HEADER_BYTES), HEADER_BYTES)) summary.add(frame, end);
       return summary;
@@ -293,7 +293,7 @@ export class JournalWriter {
       const { number, end, bytes, toMs } = oldest;
       if (neededFrom !== null && neededFrom < cursorAt(number, end)) return;
       this.#writing(() => {
-        deleteSummaries(summariesIn({ path: this.#place.folder, key: this.#place.key }), 0, toMs / HOUR_MS);
+        deleteSummaries(summariesIn({ path: this.#location.folder, key: this.#location.key }), 0, toMs / HOUR_MS);
         this.#remove(number);
       });
       this.#finished.shift();
@@ -303,14 +303,14 @@ export class JournalWriter {
   }
 
   #remove(number: number): void {
-    for (const path of [summaryPath(this.#place, number), segmentPath(this.#place, number)]) rmSync(path, { force: true });
+    for (const path of [summaryPath(this.#location, number), segmentPath(this.#location, number)]) rmSync(path, { force: true });
   }
 
   #writing<Result>(step: () => Result): Result {
     try {
       return step();
     } catch (cause) {
-      const error = writeFailure(this.#place.folder, cause);
+      const error = writeFailure(this.#location.folder, cause);
       this.onRefused(error);
       throw error;
     }

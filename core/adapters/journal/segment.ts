@@ -13,7 +13,7 @@ import { subkey } from '../system/keyed-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { Frame } from './batch.ts';
 
-export interface JournalPlace {
+export interface JournalLocation {
   readonly folder: string;
   readonly key: Hex;
 }
@@ -30,9 +30,9 @@ export function cursorAt(segment: number, offset: number): Cursor {
 
 export const segmentOf = (cursor: Cursor) => Math.floor(cursor / OFFSETS);
 export const offsetOf = (cursor: Cursor) => cursor % OFFSETS;
-export const segmentPath = ({ folder }: JournalPlace, segment: number) => join(folder, `${segment}.readings`);
+export const segmentPath = ({ folder }: JournalLocation, segment: number) => join(folder, `${segment}.readings`);
 export const summaryName = (segment: number) => `${segment}.summary`;
-export const summaryPath = ({ folder }: JournalPlace, segment: number) => join(folder, summaryName(segment));
+export const summaryPath = ({ folder }: JournalLocation, segment: number) => join(folder, summaryName(segment));
 
 /** Returns the numbers of the segments among a folder's files, ascending. */
 export function segmentsIn(names: readonly string[]): number[] {

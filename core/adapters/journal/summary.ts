@@ -50,34 +50,34 @@ export class Summary {
     // For each series, the offset of its newest reading in the frame, or its newest held value (one that applies to a span of time).
     const newest = new Array<number | Held | undefined>(series.length);
     let lastHour = -1;
-    const note = (place: number, firstMs: number, lastMs: number, found: number | Held) => {
-      const tally = tallies[place] as Tally;
+    const note = (seriesIndex: number, firstMs: number, lastMs: number, found: number | Held) => {
+      const tally = tallies[seriesIndex] as Tally;
       if (firstMs < tally.firstMs) tally.firstMs = firstMs;
       if (lastMs < tally.lastMs) return;
       tally.lastMs = lastMs;
-      newest[place] = found;
+      newest[seriesIndex] = found;
     };
     frame.each(
-      (place, ms, at) => {
-        (tallies[place] as Tally).readings++;
-        note(place, ms, ms, at);
+      (seriesIndex, ms, at) => {
+        (tallies[seriesIndex] as Tally).readings++;
+        note(seriesIndex, ms, ms, at);
         const hour = Math.floor(ms / HOUR_MS);
         if (hour !== lastHour) this.#noteHour(hour);
         lastHour = hour;
       },
-      (place, held, isWithdrawn) => {
+      (seriesIndex, held, isWithdrawn) => {
         const [firstMs, lastMs] = millisecondsOf(held);
         // Count only the held value's whole milliseconds.
         // Its record comes after the reading that ends it, and must not replace that reading as the newest.
-        if (!isWithdrawn) note(place, firstMs, Number(held.toNs / NS_PER_MS) - 1, held);
+        if (!isWithdrawn) note(seriesIndex, firstMs, Number(held.toNs / NS_PER_MS) - 1, held);
         for (let hour = Math.floor(firstMs / HOUR_MS); hour * HOUR_MS <= lastMs && this.hours !== null; hour++) this.#noteHour(hour);
       },
     );
-    for (const [place, found] of newest.entries()) {
+    for (const [seriesIndex, found] of newest.entries()) {
       if (found === undefined) continue;
       const value = typeof found === 'number' ? frame.valueAt(found) : found.value;
-      const tally = tallies[place] as Tally;
-      if (tally.lastMs > (earlierMs[place] as number)) tally.pace = withArrival(tally.pace, arrivalMs, typeof found !== 'number');
+      const tally = tallies[seriesIndex] as Tally;
+      if (tally.lastMs > (earlierMs[seriesIndex] as number)) tally.pace = withArrival(tally.pace, arrivalMs, typeof found !== 'number');
       if (typeof found === 'number') {
         tally.newest ??= { ms: 0, ns: 0, digest: 0 };
         tally.newest.ms = frame.msAt(found);

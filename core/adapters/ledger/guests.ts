@@ -32,15 +32,15 @@ class Guest implements RpcGuest {
     if (waitSeconds > 0) await delay(1_000 * waitSeconds);
   }
 
-  async work<Result>(piece: () => Result): Promise<Awaited<Result>> {
+  async work<Result>(task: () => Result): Promise<Awaited<Result>> {
     await this.rested();
-    return await this.finish(piece);
+    return await this.finish(task);
   }
 
-  finish<Result>(piece: () => Result): Result {
+  finish<Result>(task: () => Result): Result {
     const begunMs = performance.now();
     try {
-      return piece();
+      return task();
     } finally {
       this.spend(performance.now() - begunMs);
     }
@@ -66,13 +66,13 @@ export class Guests {
       isLate = true;
       late.resolve(false);
     }, waitingMsMax);
-    const turn = async (): Promise<boolean> => {
+    const runWhenReady = async (): Promise<boolean> => {
       if (!isLate) await guest.rested();
       clearTimeout(timer);
       if (!isLate) await handler(guest);
       return !isLate;
     };
-    return Promise.race([late.promise, guest.mutex(turn).finally(() => guest.waiting--)]);
+    return Promise.race([late.promise, guest.mutex(runWhenReady).finally(() => guest.waiting--)]);
   }
 
   #guestAt(network: string): Guest {

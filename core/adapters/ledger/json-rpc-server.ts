@@ -42,12 +42,12 @@ const guestRequestBytesMax = 524_288;
 /** If a response to a guest is longer than this limit, the guest's next request waits until the guest has read that response. */
 const responseAheadMax = 65_536;
 /** Responses below this length are not compressed, because that would save too little. */
-const packedLengthMin = 1_024;
+const gzipLengthMin = 1_024;
 /**
  * The assumed speed of compression, from which we estimate the time to charge a guest.
  * A measured time would include the wait for a free thread.
  */
-const packedLengthPerMs = 50_000;
+const gzipLengthPerMs = 50_000;
 
 /** All servers in this process share these limits, because they all compete for the same processor time. */
 const guests = new Guests();
@@ -138,15 +138,15 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
     const responseFor = async (guest: RpcGuest | null): Promise<void> => {
       if (request.raw.socket.destroyed) return; // the client disconnected while queued
       // A wrong token costs a signature check, so it counts against the guest's budget.
-      if (gate !== undefined && guest?.finish(() => isTurnedAway(gate, request, reply))) return;
+      if (gate !== undefined && guest?.finish(() => refuseIfUnauthorised(gate, request, reply))) return;
       const response = await handleRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (response === null) reply.code(204).send();
-      else if (response.length < packedLengthMin || !acceptsGzip(request)) reply.type('application/json').send(response);
+      else if (response.length < gzipLengthMin || !acceptsGzip(request)) reply.type('application/json').send(response);
       else
         reply
           .type('application/json')
           .header('content-encoding', 'gzip')
-          .send(await packed(response, guest));
+          .send(await gzipResponse(response, guest));
       // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
       if (guest !== null && (response?.length ?? 0) > responseAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
@@ -189,7 +189,7 @@ function createServer({ tls, front }: ListenAddress): FastifyInstance {
  * Checks a guest's token, and sets the header `WWW-Authenticate` if the token is missing or invalid. In a closed network, such a request is
  * also refused with status 401, unless its method is public. Returns whether the request was refused.
  */
-function isTurnedAway(gate: RpcGate, { headers, body }: FastifyRequest, reply: FastifyReply): boolean {
+function refuseIfUnauthorised(gate: RpcGate, { headers, body }: FastifyRequest, reply: FastifyReply): boolean {
   const challenge = gate.challengeFor(headers.authorization?.replace(/^Bearer /, '') ?? '');
   if (challenge === null) return false;
   reply.header('www-authenticate', challenge);
@@ -209,9 +209,9 @@ function acceptsGzip({ headers }: FastifyRequest): boolean {
 }
 
 /** Compresses a response in another thread, because the consensus runs in this one. The time counts against the guest's budget. */
-async function packed(response: string, guest: RpcGuest | null): Promise<Buffer> {
+async function gzipResponse(response: string, guest: RpcGuest | null): Promise<Buffer> {
   const bytes = await promisify(gzip)(response, { chunkSize: Math.min(response.length, 262_144) });
-  guest?.spend(response.length / packedLengthPerMs);
+  guest?.spend(response.length / gzipLengthPerMs);
   return bytes;
 }
 

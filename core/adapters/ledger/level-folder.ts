@@ -55,10 +55,10 @@ export async function guardAgainstCrashLoop(folder: string): Promise<() => Promi
  * If a needed table is missing, LevelDB reports corruption without reading any table.
  */
 async function hideDamagedTables(paths: readonly string[]): Promise<void> {
-  const stateOf = await loadTableCheck();
+  const checkTable = await loadTableCheck();
   for (const path of paths) {
     await writing(path, async () => {
-      if (stateOf(path) === 'damaged') await renameDurably(path, `${path}.damaged`).catch(unlessMissing);
+      if (checkTable(path) === 'damaged') await renameDurably(path, `${path}.damaged`).catch(unlessMissing);
     });
     await nextEvents();
   }

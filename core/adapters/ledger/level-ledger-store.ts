@@ -75,9 +75,9 @@ async function openDatabase(folder: string) {
 
 /** Opens the raw store, without checksums. */
 export async function openLevel(folder: string): Promise<LevelStore> {
-  const stateOf = await loadTableCheck();
+  const checkTable = await loadTableCheck();
   const { database, close } = await openDatabase(folder);
-  const tables = () => tablesOf(folder, () => database.getProperty('leveldb.sstables'), stateOf);
+  const tables = () => tablesOf(folder, () => database.getProperty('leveldb.sstables'), checkTable);
   // Storage failures must become AppErrors, because the EVM treats any other error as a fault of the transaction.
   const readingError = (error: unknown) => {
     if (isDamage(error, tables)) return damaged(folder);
@@ -143,14 +143,14 @@ export async function openLevel(folder: string): Promise<LevelStore> {
  * Lists the tables that LevelDB uses, sorted by number.
  * `list` returns a line for each table: ` NUMBER:BYTES['FIRST KEY' @ 1 : 1 .. 'LAST KEY' @ 2 : 1]`.
  */
-function tablesOf(folder: string, list: () => string, stateOf: TableCheck): Table[] {
+function tablesOf(folder: string, list: () => string, checkTable: TableCheck): Table[] {
   const tables = [...list().matchAll(/^ (\d+):\d+\[(.*)/gm)].map(([line, number = '', keys = '']) => ({
     number: Number(number),
     isMixed: !keys.startsWith("'\\xff") && keys.includes(" .. '\\xff"),
     isIntact: () => {
       try {
         // A table that is not listed any more counts as intact, because a compaction has replaced it.
-        return stateOf(join(folder, `${number.padStart(6, '0')}.ldb`)) === 'intact' || !list().includes(line);
+        return checkTable(join(folder, `${number.padStart(6, '0')}.ldb`)) === 'intact' || !list().includes(line);
       } catch (error) {
         throw unreadable(folder, error);
       }

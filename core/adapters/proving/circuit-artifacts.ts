@@ -50,7 +50,7 @@ export async function makeMissingCircuits(
   signal?.throwIfAborted();
   const done = new Map<string, number>();
   const making = twoAtATime(circuits, async (circuit) => {
-    await madeHere(circuit, (text) => {
+    await ensureDevelopmentKeys(circuit, (text) => {
       // The number of steps is unknown, so the progress is an estimate.
       // The first steps take longest, so the estimate assumes that each step completes 70% of the remaining work.
       const before = done.get(circuit);
@@ -69,7 +69,7 @@ export async function makeMissingCircuits(
 export async function circuitArtifacts(circuit: string): Promise<CircuitArtifacts> {
   const names = circuitArtifactNames(circuit);
   if (!builtArtifacts.packaged) {
-    const { folder, provingKeyPath, verifyingKey } = await madeHere(circuit);
+    const { folder, provingKeyPath, verifyingKey } = await ensureDevelopmentKeys(circuit);
     return {
       witnessCalculator: await fileAt(join(folder, 'circuit.wasm')),
       provingKey: await fileAt(provingKeyPath),
@@ -97,10 +97,10 @@ export async function circuitArtifacts(circuit: string): Promise<CircuitArtifact
 /** Returns a circuit's r1cs file. Throws like {@link circuitArtifacts}. */
 export async function constraintsOf(circuit: string): Promise<ArtifactFile> {
   if (builtArtifacts.packaged) return builtArtifacts.file(circuitArtifactNames(circuit).constraints);
-  return fileAt(join((await madeHere(circuit)).folder, 'circuit.r1cs'));
+  return fileAt(join((await ensureDevelopmentKeys(circuit)).folder, 'circuit.r1cs'));
 }
 
-async function madeHere(circuit: string, report?: (text: string) => void): Promise<DevelopmentKeys> {
+async function ensureDevelopmentKeys(circuit: string, report?: (text: string) => void): Promise<DevelopmentKeys> {
   // Import prepared-keys.ts only when it is needed, because a packaged app contains neither that file nor the circuit compiler.
   const { preparedKeys } = await import('../../../circuits/prepared-keys.ts');
   try {

@@ -37,7 +37,7 @@ export interface JobRunner {
 export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new ChildRunner()): Prover {
   return {
     prove: (circuit, statement, { signal, key } = {}) =>
-      withSoundFiles(async (options) => {
+      retryOnDamagedFiles(async (options) => {
         const { witnessCalculator, provingKey } = await filesOf(circuit, { ...options, key });
         if (witnessCalculator.sha256 !== releasedPrograms.get(circuit)) throw programUnknown(circuit, witnessCalculator.sha256);
         const inputs = decimalInputs(statement.inputs);
@@ -64,7 +64,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
  * Calls `prove`. If that call fails because a file is damaged, this function calls `prove` once more with the option `compare`.
  * With that option, the damaged file is downloaded again.
  */
-export async function withSoundFiles<Result>(prove: (options?: { readonly compare: true }) => Promise<Result>): Promise<Result> {
+export async function retryOnDamagedFiles<Result>(prove: (options?: { readonly compare: true }) => Promise<Result>): Promise<Result> {
   try {
     return await prove();
   } catch (error) {

@@ -7,7 +7,7 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { startOwnProcess } from '../system/own-process.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
-import type { ExploringSteps, Question, Reply } from './exploring.ts';
+import type { ExploringRequest, ExploringSteps, Reply } from './exploring.ts';
 import { errorOf } from './source-fault.ts';
 
 /**
@@ -27,7 +27,9 @@ export class ExplorerChild {
   #next = 0;
 
   constructor() {
-    this.#child.on('message', (news: 'ready' | Reply) => (news === 'ready' ? this.#ready.resolve() : this.#waiting.get(news.id)?.(news)));
+    this.#child.on('message', (message: 'ready' | Reply) =>
+      message === 'ready' ? this.#ready.resolve() : this.#waiting.get(message.id)?.(message),
+    );
     this.#child.on('error', (error) => {
       this.#endedBy ??= error.message;
     });
@@ -48,15 +50,15 @@ export class ExplorerChild {
     ...values: Parameters<ExploringSteps[Step]>
   ): Promise<Awaited<ReturnType<ExploringSteps[Step]>>> {
     if (this.#hasEnded) throw failed(String(this.#endedBy));
-    const question: Question = { id: this.#next++, step, values };
+    const request: ExploringRequest = { id: this.#next++, step, values };
     const timer = setResponseTimeout(() => this.#kill('timeout'), RESPONSE_TIMEOUT_MS);
     const reply = await new Promise<Reply>((resolve) => {
-      this.#waiting.set(question.id, resolve);
+      this.#waiting.set(request.id, resolve);
       // An error in sending can be ignored: the process has ended, and its `close` event fails the request.
-      void this.#ready.promise.then(() => this.#child.send(question, () => undefined));
+      void this.#ready.promise.then(() => this.#child.send(request, () => undefined));
     });
     clearTimeout(timer);
-    this.#waiting.delete(question.id);
+    this.#waiting.delete(request.id);
     if ('error' in reply) throw 'fault' in reply.error ? failed(reply.error.fault) : errorOf(reply.error);
     this.#isOpen ||= step === 'open';
     return reply.value as Awaited<ReturnType<ExploringSteps[Step]>>;

@@ -39,14 +39,14 @@ const steps = {
 };
 export type ExploringSteps = typeof steps;
 
-export interface Question {
+export interface ExploringRequest {
   readonly id: number;
   readonly step: keyof ExploringSteps;
   readonly values: readonly unknown[];
 }
 export type Reply = { readonly id: number } & ({ readonly value?: unknown } | { readonly error: SourceFault });
 
-export async function replyTo({ id, step, values }: Question): Promise<Reply> {
+export async function replyTo({ id, step, values }: ExploringRequest): Promise<Reply> {
   try {
     return { id, value: await (steps[step] as (...given: readonly unknown[]) => Promise<unknown>)(...values) };
   } catch (error) {

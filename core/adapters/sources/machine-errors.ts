@@ -28,7 +28,7 @@ export function failedStep(error: unknown): ConnectionStep | undefined {
 }
 
 /** Returns the details of a certificate that the user sees. `certificate` is in DER or PEM. */
-export function certificateViewOf(certificate: Uint8Array | string): CertificateView {
+export function describeServerCertificate(certificate: Uint8Array | string): CertificateView {
   const { fingerprint256, subject = '', issuer = '', validFromDate, validToDate } = new X509Certificate(certificate);
   const oneLine = (name: string) => name.replaceAll('\n', ', ').slice(0, 500);
   return {
@@ -50,7 +50,7 @@ export function certificateUnconfirmed(certificate: Uint8Array, confirmed: strin
       ? say`The server has a certificate that you have not confirmed.`
       : say`The server has another certificate than the one that you confirmed.`;
   const remedy = say`Ask the plant's administrator for the certificate's SHA-256 fingerprint. Confirm the certificate only if it is the same.`;
-  return new AppError(codes.certificate, { what, consequence, remedy }, { data: { ...certificateViewOf(certificate) } });
+  return new AppError(codes.certificate, { what, consequence, remedy }, { data: { ...describeServerCertificate(certificate) } });
 }
 
 /** Explains the error of a socket. Returns undefined if it is not about the name or the port. */

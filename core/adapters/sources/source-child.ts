@@ -11,7 +11,7 @@ import type { LocalizedText } from '../../base/sentence.ts';
 import { startOwnProcess } from '../system/own-process.ts';
 import { systemTimers } from '../system/system-clock.ts';
 import { errorOf } from './source-fault.ts';
-import type { SourceNews, SourceOrder } from './source-process.ts';
+import type { SourceMessage, SourceOrder } from './source-process.ts';
 
 export interface SourceWatch {
   onArrival(): void;
@@ -73,21 +73,21 @@ export class SourceChild {
     this.#waiting = [[]];
     let reported: AppError | null = null;
     let reason: string = '';
-    child.on('message', (news: SourceNews) => {
-      if (news === 'arrived') return this.watch.onArrival();
-      if (news === 'problem') return this.watch.onProblem?.();
-      if (typeof news === 'object' && 'pinned' in news) return this.watch.onPinned?.(news.pinned);
-      if (typeof news === 'object' && 'facts' in news) {
-        this.facts = news.facts;
+    child.on('message', (message: SourceMessage) => {
+      if (message === 'arrived') return this.watch.onArrival();
+      if (message === 'problem') return this.watch.onProblem?.();
+      if (typeof message === 'object' && 'pinned' in message) return this.watch.onPinned?.(message.pinned);
+      if (typeof message === 'object' && 'facts' in message) {
+        this.facts = message.facts;
         return this.watch.onChange();
       }
-      if (news === 'ready') {
+      if (message === 'ready') {
         this.#isReady = true;
         return this.#send();
       }
-      if (news !== 'obeyed') reported = news.obstacle && errorOf(news.obstacle);
-      this.#show(this.isRunning || news === 'obeyed', reported);
-      if (news === 'obeyed') for (const resolve of this.#waiting.shift() ?? []) resolve();
+      if (message !== 'obeyed') reported = message.obstacle && errorOf(message.obstacle);
+      this.#show(this.isRunning || message === 'obeyed', reported);
+      if (message === 'obeyed') for (const resolve of this.#waiting.shift() ?? []) resolve();
     });
     child.on('error', (error) => {
       reason = error.message;

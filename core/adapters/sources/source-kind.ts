@@ -11,7 +11,7 @@ import type { Rule } from '../../dataset/readings/machine-readings.ts';
 import type { LiveValueView, MachineAccess, MachineItemView, PreviewView } from '../../operations/machines.ts';
 import type { Page, SearchRequest } from '../../operations/page.ts';
 import type { JournalWriter } from '../journal/journal-writer.ts';
-import type { JournalPlace } from '../journal/segment.ts';
+import type { JournalLocation } from '../journal/segment.ts';
 import type { Pin, PinnedChoice } from './pins.ts';
 
 export interface SourceAddress {
@@ -75,7 +75,7 @@ export interface SourceSettings extends SourceAddress {
 }
 
 export interface SourceContext {
-  readonly place: JournalPlace;
+  readonly location: JournalLocation;
   readonly journal: JournalWriter;
   /** Returns the current settings. The token and the presets can change while the source runs. */
   settings(): SourceSettings;

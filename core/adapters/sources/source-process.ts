@@ -12,14 +12,14 @@ import { isAppError } from '../../base/app-error.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
 import { lockHome } from '../home/home-lock.ts';
 import { JournalWriter, type Retention } from '../journal/journal-writer.ts';
-import type { JournalPlace } from '../journal/segment.ts';
+import type { JournalLocation } from '../journal/segment.ts';
 import type { SeriesSettings } from '../journal/series-register.ts';
 import { writing } from '../system/atomic-file.ts';
 import { ClockWatch } from '../system/clock-watch.ts';
 import { retry } from '../system/polling.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { systemClock } from '../system/system-clock.ts';
-import { type Question, type Reply, replyTo } from './exploring.ts';
+import { type ExploringRequest, type Reply, replyTo } from './exploring.ts';
 import { loadKind, type SourceKindName } from './kinds.ts';
 import type { PinnedChoice } from './pins.ts';
 import { faultOf, type SourceFault } from './source-fault.ts';
@@ -28,14 +28,14 @@ import type { SourceSettings } from './source-kind.ts';
 /** The configuration that the parent sends. The first order starts the source, and later ones change its retention and settings. */
 export interface SourceOrder {
   readonly kind: SourceKindName;
-  readonly place: JournalPlace;
+  readonly location: JournalLocation;
   readonly retention: Retention;
   readonly series?: SeriesSettings;
   readonly settings: SourceSettings;
 }
 
 /** A message to the parent. `obeyed` acknowledges the oldest unacknowledged order, and `arrived` reports new readings. */
-export type SourceNews =
+export type SourceMessage =
   | 'ready'
   | 'obeyed'
   | 'arrived'
@@ -44,7 +44,7 @@ export type SourceNews =
   | { readonly facts: readonly LocalizedText[] }
   | { readonly obstacle: SourceFault | null };
 
-const NEWS_MS = 1000;
+const NOTIFY_INTERVAL_MS = 1000;
 const FACTS_MAX = 20;
 const TIDY_MS = 60_000;
 /**
@@ -60,9 +60,9 @@ const held: unknown[] = [];
 const blockingErrors: Record<'journal' | 'source', unknown> = { journal: null, source: null };
 let notified = 'null';
 
-function send(news: SourceNews | Reply, then: () => void = () => undefined): void {
+function send(message: SourceMessage | Reply, then: () => void = () => undefined): void {
   // If sending fails, the parent has exited, and this process follows.
-  process.send?.(news, undefined, {}, then);
+  process.send?.(message, undefined, {}, then);
 }
 
 function report(from: keyof typeof blockingErrors, error: unknown): void {
@@ -74,7 +74,7 @@ function report(from: keyof typeof blockingErrors, error: unknown): void {
 }
 
 /** Returns a function that sends the message at once, but not more often than every {@link NOTIFY_INTERVAL_MS}. */
-function throttled(news: SourceNews): () => void {
+function throttled(message: SourceMessage): () => void {
   let state: 'idle' | 'notified' | 'due' = 'idle';
   const notify = () => {
     if (state !== 'idle') {
@@ -82,22 +82,22 @@ function throttled(news: SourceNews): () => void {
       return;
     }
     state = 'notified';
-    send(news);
+    send(message);
     setTimeout(() => {
       const isDue = state === 'due';
       state = 'idle';
       if (isDue) notify();
-    }, NEWS_MS);
+    }, NOTIFY_INTERVAL_MS);
   };
   return notify;
 }
 
-async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
-  await writing(place.folder, () => mkdir(place.folder, { recursive: true, mode: 0o700 }));
+async function start({ kind, location }: SourceOrder): Promise<JournalWriter> {
+  await writing(location.folder, () => mkdir(location.folder, { recursive: true, mode: 0o700 }));
   // Wait for the lock, because the child of a killed parent may still be writing this journal.
   const isInUse = (error: unknown) => isAppError(error, 'HOME_IN_USE');
-  held.push(await retry(async () => lockHome(place.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
-  const journal = new JournalWriter(place, order.retention);
+  held.push(await retry(async () => lockHome(location.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
+  const journal = new JournalWriter(location, order.retention);
   journal.series.configure(order.series ?? {});
   const arrived = throttled('arrived');
   journal.onProblem = throttled('problem');
@@ -108,7 +108,7 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   };
   // Old readings are deleted by age, so ignore jumps of the clock.
   // The member's program records the clock's state in the home, two folders above the journal.
-  const watch = new ClockWatch(dirname(dirname(place.folder)), systemClock);
+  const watch = new ClockWatch(dirname(dirname(location.folder)), systemClock);
   const tidy = () => {
     try {
       journal.tidy(watch.trustedMs());
@@ -122,7 +122,7 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   // Node saves its compile cache only at a normal exit, but the parent kills this process.
   flushCompileCache();
   await source.start({
-    place,
+    location,
     journal,
     settings: () => order.settings,
     report: (error) => report('source', error),
@@ -133,7 +133,7 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   return journal;
 }
 
-process.on('message', async (next: SourceOrder | Question) => {
+process.on('message', async (next: SourceOrder | ExploringRequest) => {
   if ('step' in next) return send(await replyTo(next));
   order = next;
   try {

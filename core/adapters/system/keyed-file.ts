@@ -100,7 +100,7 @@ export function openBytes(key: Hex, sealed: Uint8Array): Uint8Array | undefined 
 }
 
 export class KeyedFile {
-  readonly #place: KeyedPath;
+  readonly #location: KeyedPath;
   readonly #source: FileHandle | Uint8Array;
   /** Null if the file is plaintext or in counter mode. */
   #chunks: Chunks | null = null;
@@ -113,8 +113,8 @@ export class KeyedFile {
   /** The early flushes of a file that will be kept. They overlap with the work that fills it. Null for other files. */
   #flushes: Promise<PromiseSettledResult<void>[]>[] | null = null;
 
-  private constructor(place: KeyedPath, source: FileHandle | Uint8Array) {
-    this.#place = place;
+  private constructor(location: KeyedPath, source: FileHandle | Uint8Array) {
+    this.#location = location;
     this.#source = source;
   }
 
@@ -146,25 +146,25 @@ export class KeyedFile {
   }
 
   /** Opens a file for reading. @throws AppError `STORED_DATA_DAMAGED` if the key or the file's length is wrong */
-  static async open(place: KeyedPath): Promise<KeyedFile> {
-    const source = await open(place.path, 'r').catch((error: NodeJS.ErrnoException) => {
-      const bytes = place.fallback?.();
+  static async open(location: KeyedPath): Promise<KeyedFile> {
+    const source = await open(location.path, 'r').catch((error: NodeJS.ErrnoException) => {
+      const bytes = location.fallback?.();
       if (bytes === undefined) throw error;
       return bytes;
     });
-    const file = new KeyedFile(place, source);
+    const file = new KeyedFile(location, source);
     try {
       const size = source instanceof Uint8Array ? source.length : (await source.stat()).size;
       file.#size = size;
-      if (place.key === null || place.isCounterMode) return file;
-      file.#chunks = new Chunks(place.key, await file.#stored(0, new Uint8Array(HEADER_BYTES)));
+      if (location.key === null || location.isCounterMode) return file;
+      file.#chunks = new Chunks(location.key, await file.#stored(0, new Uint8Array(HEADER_BYTES)));
       file.#size = plainSize(size);
       const last = lastChunk(file.#size);
       file.#tail = new Uint8Array(file.#size - last * CHUNK_BYTES);
       if (
         !file.#chunks.open(file.#tail, last, true, await file.#stored(offsetOf(last), new Uint8Array(Math.max(0, size - offsetOf(last)))))
       )
-        throw damaged(place.path);
+        throw damaged(location.path);
       return file;
     } catch (error) {
       await file.close();
@@ -173,8 +173,8 @@ export class KeyedFile {
   }
 
   /** Yields all bytes of a file in pieces. */
-  static async *pieces(place: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
-    const file = await KeyedFile.open(place);
+  static async *pieces(location: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
+    const file = await KeyedFile.open(location);
     try {
       yield* file.pieces(0, file.size, size);
     } finally {
@@ -183,8 +183,8 @@ export class KeyedFile {
   }
 
   /** Like {@link KeyedFile.pieces}, but each piece overwrites the one before. For a large file, this saves much of the kernel's work. */
-  static async *transientPieces(place: KeyedPath): AsyncGenerator<Uint8Array> {
-    const file = await KeyedFile.open(place);
+  static async *transientPieces(location: KeyedPath): AsyncGenerator<Uint8Array> {
+    const file = await KeyedFile.open(location);
     const rooms = [new Uint8Array(PIECE_BYTES), new Uint8Array(PIECE_BYTES)];
     // The next piece is read while the caller works. Its failure counts only when the caller asks for it.
     const readAhead = (index: number) => Promise.allSettled([file.read(index * PIECE_BYTES, PIECE_BYTES, rooms[index % 2])]);
@@ -224,8 +224,8 @@ export class KeyedFile {
     this.finishTemporary();
     // Check the result of every early flush, because the system reports a failed write to only one flush.
     for (const [flush] of await Promise.all(this.#flushes ?? []))
-      if (flush?.status === 'rejected') throw writeFailure(this.#place.path, flush.reason);
-    await writing(this.#place.path, () => this.#file.sync());
+      if (flush?.status === 'rejected') throw writeFailure(this.#location.path, flush.reason);
+    await writing(this.#location.path, () => this.#file.sync());
   }
 
   /** Ends a new file without waiting for the disk. A file that is soon removed then causes no wear. */
@@ -242,7 +242,7 @@ export class KeyedFile {
     if (end <= position) return new Uint8Array();
     const bytes = room?.subarray(0, end - position) ?? new Uint8Array(end - position);
     if (this.#chunks === null) {
-      const { key } = this.#place;
+      const { key } = this.#location;
       const stored = await this.#stored(position, bytes);
       return key === null ? stored : counterMode(key, position, stored);
     }
@@ -261,7 +261,7 @@ export class KeyedFile {
       const isWhole = begin >= 0 && begin + CHUNK_BYTES <= bytes.length;
       const plain = isWhole ? bytes.subarray(begin, begin + CHUNK_BYTES) : new Uint8Array(CHUNK_BYTES);
       const at = (index - first) * SEALED_CHUNK_BYTES;
-      if (!this.#chunks.open(plain, index, false, sealed.subarray(at, at + SEALED_CHUNK_BYTES))) throw damaged(this.#place.path);
+      if (!this.#chunks.open(plain, index, false, sealed.subarray(at, at + SEALED_CHUNK_BYTES))) throw damaged(this.#location.path);
       if (isWhole) continue;
       take(index, plain);
       this.#recent = { index, plain };
@@ -286,7 +286,7 @@ export class KeyedFile {
       for (const bytes of index === 0 ? [chunks.header, sealed] : [sealed])
         for (let written = 0; written < bytes.length; ) written += writeSync(this.#file.fd, bytes, written);
     } catch (cause) {
-      throw writeFailure(this.#place.path, cause);
+      throw writeFailure(this.#location.path, cause);
     }
     if (index % FLUSH_CHUNKS === FLUSH_CHUNKS - 1) this.#flushes?.push(Promise.allSettled([this.#file.datasync()]));
   }
@@ -303,9 +303,9 @@ export class KeyedFile {
 }
 
 /** Returns the SHA-256 of a file's decrypted bytes. */
-export async function sha256OfKeyed(place: KeyedPath): Promise<Hex> {
+export async function sha256OfKeyed(location: KeyedPath): Promise<Hex> {
   const hash = createHash('sha256');
-  for await (const piece of KeyedFile.transientPieces(place)) hash.update(piece);
+  for await (const piece of KeyedFile.transientPieces(location)) hash.update(piece);
   return toHex(hash.digest());
 }
 

@@ -25,7 +25,7 @@ export const headlessSwitch = '--headless';
  * Each of these arguments selects a program if it follows {@link headlessSwitch}.
  * The app treats any other argument as a `vouchsafe` command.
  */
-export const programWords = {
+export const programArguments = {
   prover: 'prover-process',
   ceremony: 'ceremony-process',
   keeper: 'keeper-process',
@@ -68,7 +68,7 @@ export function startOwnProcess(
 ): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
   // Without `--`, Electron on Windows exits silently if an argument follows a URL.
-  const own = program === 'command-line' ? ['--', ...args] : [programWords[program]];
+  const own = program === 'command-line' ? ['--', ...args] : [programArguments[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
   // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox.
   // Turning it off is safe, because the sandbox applies only to web pages, and the child opens no web page.

@@ -102,12 +102,12 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     this.#next(async () => done((await this.#isValid(block, isFresh)) && !(isFresh && this.#isHeld)));
   }
 
-  build(place: Parameters<ConsensusLedger['build']>[0], done: (block: ProposedBlock | null) => void): void {
+  build(request: Parameters<ConsensusLedger['build']>[0], done: (block: ProposedBlock | null) => void): void {
     this.#next(async () => {
-      const block = await this.#build(place);
-      const isOvertaken = this.#height < place.height && place.height <= this.#storedHeight;
+      const block = await this.#build(request);
+      const isOvertaken = this.#height < request.height && request.height <= this.#storedHeight;
       // Check the clock only after the block has its timestamp, because the clock can jump at any moment.
-      if (this.#isHeld || isOvertaken) this.#heldBuild = () => this.build(place, done);
+      if (this.#isHeld || isOvertaken) this.#heldBuild = () => this.build(request, done);
       else done(block);
     });
   }

@@ -12,7 +12,7 @@ import { pollMs } from '../../consensus/limits.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import { groupOrderVersion, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import { isSameValidator, type ListedValidator, type ValidatorList } from '../../ledger/validators.ts';
-import { asking } from '../chain/contract-events.ts';
+import { withChainErrors } from '../chain/contract-events.ts';
 import type { ChainProvider } from '../chain/ethers-provider.ts';
 import { poll } from '../system/polling.ts';
 import type { PeerFault } from './peer-faults.ts';
@@ -47,7 +47,7 @@ export async function requireCaughtUp(chain: Chain, present: ValidatorList, orde
   const keys = new Set(present.flat().map(({ key }) => key));
   const needed = order.validators.flat().filter(({ key }) => order.changesGroups || !keys.has(key));
   if (needed.length === 0) return;
-  const newest = Math.max(knownHeight, await asking(() => chain.getBlockNumber())());
+  const newest = Math.max(knownHeight, await withChainErrors(() => chain.getBlockNumber())());
   const [blocking] = await probe(needed, order.genesisHash, newest, (reports) =>
     reports.filter((report) => !(order.changesGroups ? isReady(report) : report.hasBlock)),
   );
@@ -60,7 +60,7 @@ export async function requireCaughtUp(chain: Chain, present: ValidatorList, orde
  * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
  */
 export async function requireQuorumAfter(chain: Chain, present: ValidatorList, order: MembershipOrder): Promise<void> {
-  const newest = await asking(() => chain.getBlockNumber())();
+  const newest = await withChainErrors(() => chain.getBlockNumber())();
   const next = withMovedPort(present, order.validators);
   const [blocking] = await probe(next.flat(), order.genesisHash, newest, (reports) => {
     const missing = reports.filter((report) => !isReady(report));

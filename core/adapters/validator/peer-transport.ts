@@ -362,8 +362,9 @@ export class PeerTransport {
     if (this.#limits.observersMax === 0 || this.#peers.has(key) || key === this.#options.name || key === this.#ownKey) return null;
     if (this.#observers.size >= this.#limits.observersMax) {
       const network = networkOf(socket.remoteAddress ?? '');
-      const staying = ({ connection, address }: Peer): number => (connection === null ? 0 : networkOf(address.host) === network ? 1 : 2);
-      const [leaving] = [...this.#observers].sort(([, left], [, right]) => staying(left) - staying(right));
+      const keepPriority = ({ connection, address }: Peer): number =>
+        connection === null ? 0 : networkOf(address.host) === network ? 1 : 2;
+      const [leaving] = [...this.#observers].sort(([, left], [, right]) => keepPriority(left) - keepPriority(right));
       if (leaving !== undefined) this.#forget(...leaving);
     }
     const address = {

@@ -29,7 +29,7 @@ import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
 import { type PeerGate, PeerTransport } from './peer-transport.ts';
 import type { ProposedBlocks } from './proposed-blocks.ts';
-import { type CopyPlace, SnapshotClient } from './snapshot-client.ts';
+import { type LedgerCopyStorage, SnapshotClient } from './snapshot-client.ts';
 import { SnapshotServer } from './snapshot-server.ts';
 import { onEveryTick } from './ticks.ts';
 import { publicKeyName } from './transport-certificate.ts';
@@ -54,7 +54,7 @@ interface RbftOptions {
   /** The ledger's store. */
   readonly store: LedgerStore;
   /** The storage for a downloaded snapshot of the ledger. The validator downloads one when it is far behind its peers. */
-  readonly copyPlace: CopyPlace;
+  readonly copyLocation: LedgerCopyStorage;
   /** Restarts this validator. This lets it vote again after a refill, in which it has fetched the blocks that its ledger had lost. */
   readonly restart: () => void;
   /** For tests: how many blocks this validator must be behind before it downloads a snapshot. */
@@ -136,7 +136,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   await disk.check();
   const { log, voter, refillTo } = await openVoteLog(options, fail);
   const reporter = new MisbehaviourReporter({ ledger, key: keys.account, onFailure: fail });
-  const port = new OrderedConsensusLedger({
+  const consensusLedger = new OrderedConsensusLedger({
     ledger,
     blocks,
     keccak256,
@@ -170,7 +170,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     random: (bound) => randomInt(bound),
     onRecovered: () => void log.confirmCut().catch(fail),
     onTransition: (line) => onEvent({ kind: 'consensus', line }),
-    ledger: port,
+    ledger: consensusLedger,
     send: (to, envelope) => transport.send(to, envelope),
     onRefused,
     onEvidence: (evidence, epoch) => {
@@ -179,13 +179,13 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     },
   });
   // Before serving clients, wait until the ledger has replayed the blocks in the vote log.
-  await port.settled();
+  await consensusLedger.settled();
   const follow = guarded(() => followHead(options, peers, refillTo));
   follow();
   const subscriptions = [ledger.onBlock(follow), ...spreadTransactions(ledger, runtime, (via) => via === ordering)];
   transport.announce();
-  const stopTicking = onEveryTick(guarded(ticker(runtime, port, peerRound(runtime, peers, onEvent))));
-  const stopWatching = watchBlockers(time, disk, runtime, port, onEvent, fail);
+  const stopTicking = onEveryTick(guarded(ticker(runtime, consensusLedger, peerRound(runtime, peers, onEvent))));
+  const stopWatching = watchBlockers(time, disk, runtime, consensusLedger, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, disk, runtime, time, isBehind });
   const ordering: Ordering = {
@@ -206,7 +206,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       await stopWatching();
       await snapshots.close();
       await transport.close();
-      await port.stop();
+      await consensusLedger.stop();
       await log.close();
     },
   };
@@ -261,7 +261,7 @@ function watchBlockers(
   time: ValidatorClock,
   disk: DiskProbe,
   runtime: Runtime,
-  port: OrderedConsensusLedger,
+  consensusLedger: OrderedConsensusLedger,
   onEvent: RbftOptions['onEvent'],
   onFailure: (error: unknown) => void,
 ): () => Promise<void> {
@@ -278,7 +278,7 @@ function watchBlockers(
     await time.save();
     const wasHeld = isHeld;
     isHeld = time.hasJumped();
-    if (!isHeld) port.resume();
+    if (!isHeld) consensusLedger.resume();
     if (isHeld === wasHeld) return;
     runtime.notifyExecutable();
     if (isHeld) announce('clock-jumped');
@@ -355,7 +355,7 @@ const observer = {
 
 /** Serves ledger snapshots to other nodes, and downloads a snapshot when this validator is far behind. */
 function exchangeSnapshots(
-  { ledger, store, copyPlace, farBehindBlocks, onEvent }: RbftOptions,
+  { ledger, store, copyLocation, farBehindBlocks, onEvent }: RbftOptions,
   send: (to: Hex, message: SnapshotMessage) => void,
   onRefused: (from: Hex, message: Message['kind']) => void,
   onFailure: (error: unknown) => void,
@@ -365,7 +365,7 @@ function exchangeSnapshots(
   const client = new SnapshotClient({
     ...common,
     liarsMax: () => liarsMaxOf(ledger.epoch),
-    place: copyPlace,
+    location: copyLocation,
     pauseFetching: () => pauseFetching(ledger),
     onProgress: (line) => onEvent({ kind: 'catching-up', height: common.height(), line }),
     onRefused,
@@ -416,14 +416,14 @@ function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
 }
 
 /** Returns the function to call at each timer tick. */
-function ticker(runtime: Runtime, port: OrderedConsensusLedger, onPoll: () => void): () => void {
+function ticker(runtime: Runtime, consensusLedger: OrderedConsensusLedger, onPoll: () => void): () => void {
   let view = 0;
   let ticks = 0;
   return () => {
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
     // After a view change, drop pending transactions that cannot be executed. They would otherwise cause endless view changes.
-    if (present > view) port.sift();
+    if (present > view) consensusLedger.sift();
     view = present;
     if (++ticks % (pollMs / tickMs) === 0) onPoll();
   };

@@ -31,7 +31,7 @@ const pausedAttemptsMax = 12;
 const progressEveryMs = 30_000;
 
 /** The storage for a downloaded snapshot. The stored snapshot is a second ledger, called the copy. */
-export interface CopyPlace {
+export interface LedgerCopyStorage {
   /**
    * Checks and resumes the earlier copy or starts one, and adds the blocks that the current ledger already has.
    * Returns null if `isWanted` returns false in the meantime.
@@ -47,7 +47,7 @@ interface SnapshotClientOptions {
   readonly height: () => number;
   /** Returns the largest number of validators that may be Byzantine. */
   readonly liarsMax: () => number;
-  readonly place: CopyPlace;
+  readonly location: LedgerCopyStorage;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
   /** Stops catching up block by block, until the returned function is called. */
   readonly pauseFetching: () => () => void;
@@ -122,7 +122,7 @@ export class SnapshotClient {
 
   #discard(): Promise<void> {
     this.#copy = null;
-    return this.#options.place.discard().catch(this.#options.onFailure);
+    return this.#options.location.discard().catch(this.#options.onFailure);
   }
 
   /** Stops the download, and keeps the copy. */
@@ -146,7 +146,7 @@ export class SnapshotClient {
   }
 
   async #copyFromAny(): Promise<void> {
-    const { place, height, liarsMax, pauseFetching } = this.#options;
+    const { location, height, liarsMax, pauseFetching } = this.#options;
     const target = this.#agreedHeight;
     // Pause the normal catch-up if copying is faster.
     // Executing blocks would take most of this thread's time, for a ledger that the copy will replace.
@@ -155,7 +155,7 @@ export class SnapshotClient {
     try {
       if (await this.#isCopied(target)) {
         this.#isOver = true;
-        place.install();
+        location.install();
       } else if (!this.#isFar(target)) await this.#discard();
       else if (this.#liars.size > liarsMax()) await this.#suspectCopy();
     } catch (error) {
@@ -192,7 +192,7 @@ export class SnapshotClient {
 
   /** Tries each peer once. Returns whether the copy is complete and still far ahead of the ledger. */
   async #isCopied(target: number): Promise<boolean> {
-    this.#copy ??= await this.#options.place.begin(() => this.#isWanted(target));
+    this.#copy ??= await this.#options.location.begin(() => this.#isWanted(target));
     const copy = this.#copy;
     if (copy === null) return false;
     const tried = new Set<Hex>();

@@ -78,7 +78,7 @@ export class SnapshotServer {
       if (isFar && this.#offers.take(from) === 0) this.#options.send(from, { kind: 'snapshot-offer', height });
     } else if (message.kind === 'past-wanted' || message.kind === 'state-wanted') {
       this.#questions.set(from, message);
-      for (const oldest of beyond(this.#questions)) this.#questions.delete(oldest);
+      for (const oldest of nodesToEvict(this.#questions)) this.#questions.delete(oldest);
       this.#serving ??= this.#serve();
     }
   }
@@ -135,7 +135,7 @@ export class SnapshotServer {
     const { height } = decodeHeadRecord(view.get(headKey) as Uint8Array);
     const expiry = setTimeout(() => void this.#forget(node), idleMs);
     this.#states.set(node, { view, height, keptUntilMs: performance.now() + keptMs, sentKey: new Uint8Array(0), expiry });
-    for (const oldest of beyond(this.#states)) await this.#forget(oldest);
+    for (const oldest of nodesToEvict(this.#states)) await this.#forget(oldest);
   }
 
   async #forget(node: Hex): Promise<void> {
@@ -148,6 +148,6 @@ export class SnapshotServer {
 }
 
 /** Returns the oldest nodes that must be evicted to stay within `nodesMax`. */
-function beyond(nodes: ReadonlyMap<Hex, unknown>): Hex[] {
+function nodesToEvict(nodes: ReadonlyMap<Hex, unknown>): Hex[] {
   return [...nodes.keys()].slice(0, Math.max(0, nodes.size - nodesMax));
 }

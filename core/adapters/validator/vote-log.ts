@@ -89,15 +89,15 @@ export class FileVoteLog implements VoteLog {
   private constructor(
     options: VoteLogOptions,
     file: LogFile,
-    place: { marker: Uint8Array; batches: number; bytes: number },
+    position: { marker: Uint8Array; batches: number; bytes: number },
     needed: readonly DurableRecord[],
   ) {
     this.#options = options;
     this.#random = options.random ?? systemRandom;
     this.#file = file;
-    this.#marker = place.marker;
-    this.#batches = place.batches;
-    this.#bytes = place.bytes;
+    this.#marker = position.marker;
+    this.#batches = position.batches;
+    this.#bytes = position.bytes;
     this.#compactAt = options.compactionBytes ?? compactionBytes;
     this.#needed = needed;
   }

@@ -70,7 +70,7 @@ export class Bins {
   /** Merges in bins that were stored with `summary()`. They must be no wider than these bins, and none may cross an end of the range. */
   addSummary(summary: Float64Array, { from, to }: Range): void {
     for (let at = 0; at < summary.length; at += fields.length) {
-      const field = (place: number) => summary[at + place] as number;
+      const field = (index: number) => summary[at + index] as number;
       if (field(0) < from || field(0) >= to) continue;
       this.#add({
         first: field(0),
@@ -105,8 +105,8 @@ export class Bins {
    */
   trace(range: Range, extent: Range): Omit<ViewerTrace, 'id'> {
     const bins = [...this.#bins.values()].sort((left, right) => left.first - right.first);
-    const points = bins.flatMap((bin, place): { at: number; bin: Bin | null }[] => {
-      const next = bins[place + 1]?.first ?? -Infinity;
+    const points = bins.flatMap((bin, index): { at: number; bin: Bin | null }[] => {
+      const next = bins[index + 1]?.first ?? -Infinity;
       const point = { at: bin.first, bin };
       return next > bin.reach && next - bin.last >= this.#width ? [point, { at: (bin.last + next) / 2, bin: null }] : [point];
     });
@@ -136,9 +136,9 @@ export class Bins {
   }
 
   #add(bin: Bin): void {
-    const place = Math.floor(bin.first / this.#width);
-    const known = this.#bins.get(place);
-    if (known === undefined) this.#bins.set(place, bin);
+    const index = Math.floor(bin.first / this.#width);
+    const known = this.#bins.get(index);
+    if (known === undefined) this.#bins.set(index, bin);
     else merge(known, bin);
   }
 }

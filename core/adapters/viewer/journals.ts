@@ -105,8 +105,8 @@ function readingsBlock(readings: readonly SeriesReadings[], asTable: () => Promi
       const all = samples();
       return Array.from(allTimes(all).subarray(firstRow, endRow), (time) => {
         const cells = all.map(({ timesNs, values }) => {
-          const place = firstWhere(0, timesNs.length, (each) => (timesNs[each] as bigint) >= time);
-          return timesNs[place] === time ? textOfReading(values[place] as ReadingValue) : '';
+          const index = firstWhere(0, timesNs.length, (each) => (timesNs[each] as bigint) >= time);
+          return timesNs[index] === time ? textOfReading(values[index] as ReadingValue) : '';
         });
         return [cellText({ kind: 'time', decimals: NS_DECIMALS }, time).replace(/\.?(000)+Z$/, 'Z'), ...cells];
       });

@@ -130,8 +130,8 @@ export class Query {
     const series = [...targets.keys()];
     const within = { from: Math.max(range.from, node.from), to: Math.min(range.to, node.to) };
     for await (const all of this.#read(node, series, range, (block) => block.readings()))
-      for (const [place, readings] of all.entries()) {
-        const one = series[place] as Series;
+      for (const [index, readings] of all.entries()) {
+        const one = series[index] as Series;
         targets.get(one)?.addReadings(readings, rateOf(readings, one, node), within);
       }
   }

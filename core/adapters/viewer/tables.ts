@@ -135,7 +135,7 @@ export async function tableBlock(
     async texts(firstRow, endRow) {
       const { columns, block } = await piece(firstRow, endRow);
       const textOf = (column: Column, cell: bigint | string = '') => (typeof cell === 'string' ? cell : cellText(column, cell));
-      return Array.from({ length: endRow - firstRow }, (_, row) => columns.map((column, place) => textOf(column, block[place]?.[row])));
+      return Array.from({ length: endRow - firstRow }, (_, row) => columns.map((column, index) => textOf(column, block[index]?.[row])));
     },
   };
 }

@@ -76,12 +76,12 @@ function parseDecimalPlaces(text: string): number {
 /** Splits each `COLUMN=VALUE`. Both sides may contain `=`, so the column is the longest prefix that names one. */
 function parseColumnPairs(columns: readonly ColumnView[], texts: readonly string[] = [], option: string, form: string): [number, string][] {
   const pairs = texts.map((text): [number, string] => {
-    const places = [...text.matchAll(/=/g)].map(({ index }) => index);
-    const place = places.findLast((at) => findColumns(columns, text.slice(0, at)).length > 0) ?? places[0];
-    if (place === undefined) throw argumentInvalid(`${option} takes ${form}, not "${text}"`);
-    return [findColumnPosition(columns, text.slice(0, place), option), text.slice(place + 1)];
+    const separators = [...text.matchAll(/=/g)].map(({ index }) => index);
+    const offset = separators.findLast((at) => findColumns(columns, text.slice(0, at)).length > 0) ?? separators[0];
+    if (offset === undefined) throw argumentInvalid(`${option} takes ${form}, not "${text}"`);
+    return [findColumnPosition(columns, text.slice(0, offset), option), text.slice(offset + 1)];
   });
-  const [twice] = pairs.find(([column], place) => pairs.findIndex(([other]) => other === column) < place) ?? [];
+  const [twice] = pairs.find(([column], offset) => pairs.findIndex(([other]) => other === column) < offset) ?? [];
   if (twice !== undefined) throw argumentInvalid(`${option} names the column "${columns[twice]?.name}" twice`);
   return pairs;
 }

@@ -69,8 +69,8 @@ async function removedReadingsOf(call: Call, { datasetId, hasOriginal }: Dataset
 }
 
 function printColumns({ columns }: DatasetView): void {
-  for (const [place, { name, type, unit }] of columns.entries())
-    print(`column ${place + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
+  for (const [index, { name, type, unit }] of columns.entries())
+    print(`column ${index + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
 }
 
 /** Lists the recorded events of a dataset and its offers. */
@@ -131,8 +131,8 @@ function printPublishing(progress: Progress): void {
   if (recorded === undefined) return;
   const { datasetId, block, datasetRoot } = recorded;
   addResult('dataset publish', { datasetId, state: 'ready', recordedInBlock: block, datasetRoot });
-  const place = block === null ? '' : ` in block ${block}`;
-  print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${place}; dataset root ${datasetRoot}`);
+  const inBlock = block === null ? '' : ` in block ${block}`;
+  print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${inBlock}; dataset root ${datasetRoot}`);
 }
 
 /** Stops the publishing of a dataset after its current step. */

@@ -23,8 +23,8 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   }));
   if (hasBacklog) warn(backlogWarning);
   // After a crash, a dataset that is being deleted may still be stored.
-  const going = new Set(deletions.map(({ datasetId }) => datasetId));
-  const all = stored.filter((dataset) => dataset.archived === archived && !going.has(dataset.datasetId));
+  const deletedIds = new Set(deletions.map(({ datasetId }) => datasetId));
+  const all = stored.filter((dataset) => dataset.archived === archived && !deletedIds.has(dataset.datasetId));
   const entries = all.map(({ misreadUnits, part, ...dataset }) => ({
     ...dataset,
     partOf: part?.sourceId,

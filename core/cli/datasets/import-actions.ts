@@ -55,9 +55,9 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
   addResult('dataset inspect', { ...reading, preset: home === undefined ? undefined : (suggested ?? null) });
 
   printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
-  for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
+  for (const [index, { name, unit, kind, missing, min, max }] of columns.entries())
     print(
-      `column ${place + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
+      `column ${index + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
     );
   for (const { name, rows: count, missing } of series)
     print(`series "${name}": ${count} rows${missing === 0 ? '' : `, ${missing} missing`}`);
@@ -100,7 +100,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   if (report.beyond.length > 0)
     warn(
       'Buyers of this dataset also get the original file, which holds more than the table:',
-      ...report.beyond.map((words) => `  ${english(words)}`),
+      ...report.beyond.map((description) => `  ${english(description)}`),
       'To prevent that, import the file with --no-original, or make your offers with --only-asked.',
     );
   if (report.questions.length + report.losses.length > 0)

@@ -34,7 +34,7 @@ export type ImportFlags = Readonly<
   >
 >;
 
-const takes: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc' | 'badUnknowns'>, string>> = {
+const usageMessages: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc' | 'badUnknowns'>, string>> = {
   encoding: `--encoding takes ${encodings.join(', ')}`,
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',
@@ -95,9 +95,9 @@ export function parseImportOptions(options: ImportFlags): ImportOptions {
     readings: options.reading,
   };
   const read = importOptionsSchema.safeParse(
-    Object.fromEntries(Object.entries(given).filter(([name, value]) => name in takes && value !== undefined)),
+    Object.fromEntries(Object.entries(given).filter(([name, value]) => name in usageMessages && value !== undefined)),
   );
-  if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof typeof takes]);
+  if (!read.success) throw argumentInvalid(usageMessages[read.error.issues[0]?.path[0] as keyof typeof usageMessages]);
   return options.start === undefined ? read.data : { ...read.data, start: startArgument(options.start, read.data) };
 }
 
@@ -127,10 +127,10 @@ export function readingLines({ decisions, questions, losses }: Report): readonly
 
 /** Spells out the options that answer a question. A long list of choices shows only its first options. */
 function optionLines({ choices, answers }: Report['questions'][number]): readonly string[] {
-  return answers.slice(0, OPTION_LINES_MAX).flatMap(({ units = {}, outliers = {}, kinds = {}, codes = {}, ...others }, place) => {
+  return answers.slice(0, OPTION_LINES_MAX).flatMap(({ units = {}, outliers = {}, kinds = {}, codes = {}, ...others }, index) => {
     const options = [
       ...(['encoding', 'delimiter', 'table', 'sideBySide', 'dataLine', 'zone', 'overlap', 'burst'] as const).flatMap((name) =>
-        others[name] === undefined ? [] : `${takes[name].split(' ')[0]} ${shellWord(String(others[name]))}`,
+        others[name] === undefined ? [] : `${usageMessages[name].split(' ')[0]} ${shellWord(String(others[name]))}`,
       ),
       ...(['time', 'split', 'quality'] as const).flatMap((name) =>
         others[name] === undefined ? [] : `--${name} ${others[name].map(shellWord).join(' ') || 'none'}`,
@@ -140,6 +140,6 @@ function optionLines({ choices, answers }: Report['questions'][number]): readonl
       ...Object.entries(units).map(([column, { unit }]) => `--unit ${shellWord(`${column}=${unit}`)}`),
       ...Object.entries(outliers).map(([column, choice]) => `--outliers ${shellWord(`${column}=${choice}`)}`),
     ];
-    return options.length === 0 ? [] : [`    ${english(choices[place] ?? '')}: ${options.join(' ')}`];
+    return options.length === 0 ? [] : [`    ${english(choices[index] ?? '')}: ${options.join(' ')}`];
   });
 }

@@ -58,14 +58,14 @@ export async function withFiles<Result>(
     cleanUpOnStop();
     // A home removes leftover files with such names when it is opened.
     const name = `.piped.${randomUUID()}${partialSuffix}`;
-    const place = isServed ? resolve(home, name) : join(largeTemporaryFolder(), `vouchsafe-copy${name}`);
-    copies.push(place);
-    const copy = await copyOfPipe(path, place, stopped.signal);
+    const copyPath = isServed ? resolve(home, name) : join(largeTemporaryFolder(), `vouchsafe-copy${name}`);
+    copies.push(copyPath);
+    const copy = await copyOfPipe(path, copyPath, stopped.signal);
     if (isServed || process.platform !== 'linux') return copy;
     // Delete the copy now, and keep it open. Linux can reopen a deleted file through its descriptor, and frees it however the process ends.
-    const handle = await open(place);
+    const handle = await open(copyPath);
     handles.push(handle);
-    await rm(place);
+    await rm(copyPath);
     stopped.signal.throwIfAborted();
     stopHandling();
     return { ...copy, path: `/proc/self/fd/${handle.fd}` };
@@ -97,9 +97,9 @@ async function isPipe(path: string): Promise<boolean> {
 }
 
 /** Copies the data of a pipe to an encrypted file at `copyPath`. */
-async function copyOfPipe(path: string, place: string, signal: AbortSignal): Promise<InputFile> {
+async function copyOfPipe(path: string, copyPath: string, signal: AbortSignal): Promise<InputFile> {
   const key = randomKey();
-  await KeyedFile.write(place, key, async (file) => {
+  await KeyedFile.write(copyPath, key, async (file) => {
     const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
     // A read from an idle pipe cannot be aborted. So read through an intermediate stream, which the signal can abort.
     const pieces = new PassThrough({ signal });
@@ -107,5 +107,5 @@ async function copyOfPipe(path: string, place: string, signal: AbortSignal): Pro
     source.on('error', (error: Error) => pieces.destroy(error));
     for await (const piece of pieces) file.append(piece);
   });
-  return { path: place, key, name: path === STANDARD_INPUT ? 'standard input' : basename(path) };
+  return { path: copyPath, key, name: path === STANDARD_INPUT ? 'standard input' : basename(path) };
 }

@@ -12,7 +12,7 @@ export function coverageLines(columns: readonly ColumnCoverage[]): string[] {
   return columns.map(({ title, values, expected, coverage, gaps, longestGapMs, longestGapFromMs, coverageProof, gapProof }) => {
     const count = expected === null ? `values: ${values}, no steady rate` : `values: ${values} of ${expected}, ${coverage}%`;
     const longest = `longest gap: ${longestGapMs / 1000} s from ${iso(longestGapFromMs)}`;
-    const gapWords = gaps === 0 ? 'no gaps' : gaps === null ? longest : `gaps: ${gaps}, ${longest}`;
-    return `  ${title}  ${count} (${proofLabels[coverageProof]})  ${gapWords} (${proofLabels[gapProof]})`;
+    const gapText = gaps === 0 ? 'no gaps' : gaps === null ? longest : `gaps: ${gaps}, ${longest}`;
+    return `  ${title}  ${count} (${proofLabels[coverageProof]})  ${gapText} (${proofLabels[gapProof]})`;
   });
 }

@@ -57,7 +57,10 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     // If the owner must agree, print the plan as a warning, so that it is visible even if the output is redirected to a file.
     const show = options.dryRun ? print : mustAgree ? warn : printMessage;
     if (template)
-      show(...leavingLines(template, choice), `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`);
+      show(
+        ...describeSentData(template, choice),
+        `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`,
+      );
     show(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
@@ -72,14 +75,14 @@ export async function add(name: string, options: AddOptions): Promise<void> {
 }
 
 /** Lists which readings a feed with a template will send, to whom, and at what price. */
-function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template, choice: FeedChoice): string[] {
+function describeSentData({ name, columns, cadence, recordWithinSeconds }: Template, choice: FeedChoice): string[] {
   const { price, admits, needsApproval } = choice;
   const rule = (take: string | undefined) =>
     cadence.every === null ? 'every reading' : `${take} of each ${intervalText(cadence.every.ms)}`;
   return [
     `What is sent, according to the template "${name}":`,
-    ...columns.flatMap((column, place) => {
-      const series = choice.columns[place]?.series;
+    ...columns.flatMap((column, index) => {
+      const series = choice.columns[index]?.series;
       return series ? `  ${series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}` : [];
     }),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
@@ -165,13 +168,13 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
     print(describeTerms((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  delivered periods: ${paid}${sumField('earned', earned)}  version: ${version}  ${names.words(buyer)}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  delivered periods: ${paid}${sumField('earned', earned)}  version: ${version}  ${names.label(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
 }
 
-export async function steer(
+export async function changeState(
   step: 'pause' | 'resume' | 'end',
   name: string,
   options: HomeOptions & { readonly skipPaused?: boolean },
@@ -190,7 +193,7 @@ export async function approve(name: string, buyer: string, options: HomeOptions 
 }
 
 /** Makes a single dataset from a time range of a source's readings. */
-export async function importStretch(
+export async function importTimeRange(
   source: string,
   options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'columnTake' | 'pseudonym' | 'every' | 'take'> &
     Record<'from' | 'to', string> & { columns?: string[]; name?: string },

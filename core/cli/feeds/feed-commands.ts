@@ -125,11 +125,11 @@ export function feedCommand(): Command {
     .option('--all', 'show all periods that the feed keeps, not only the latest 48')
     .option('--coverage', 'show the coverage and the gaps of every column, and which of that is proved')
     .action(async (name, options) => (await actions()).show(name, options));
-  const steering = (step: 'pause' | 'resume' | 'end', description: string) =>
-    named(step, description).action(async (name, options) => (await actions()).steer(step, name, options));
-  steering('pause', 'pause a feed, so that no new periods are sent; the source keeps collecting readings');
-  steering('resume', 'resume a paused feed').option('--skip-paused', 'never send the periods of the pause, including the current one');
-  steering('end', 'end a feed permanently; deliveries that are bought still finish');
+  const stateCommand = (step: 'pause' | 'resume' | 'end', description: string) =>
+    named(step, description).action(async (name, options) => (await actions()).changeState(step, name, options));
+  stateCommand('pause', 'pause a feed, so that no new periods are sent; the source keeps collecting readings');
+  stateCommand('resume', 'resume a paused feed').option('--skip-paused', 'never send the periods of the pause, including the current one');
+  stateCommand('end', 'end a feed permanently; deliveries that are bought still finish');
   named('approve', 'let a buyer subscribe to a feed that has --ask-me')
     .argument('<buyer>', 'address of the buyer, from feed show')
     .option('--refuse', 'refuse the buyer instead')
@@ -150,5 +150,5 @@ export function addSourceImportCommand(source: Command): void {
     )
     .option('--name <name>', 'name of the dataset')
     .option('--pseudonym <index>', 'the pseudonym that owns the dataset', '0')
-    .action(async (name, options) => (await actions()).importStretch(name, options));
+    .action(async (name, options) => (await actions()).importTimeRange(name, options));
 }

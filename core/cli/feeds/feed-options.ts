@@ -59,7 +59,7 @@ export interface AddOptions extends PromiseOptions, UnsealedOptions, Partial<Rec
 }
 type TextOption = 'template' | 'period' | 'price' | 'every' | 'take' | 'from' | 'recordWithin';
 
-const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
+const parseIfGiven = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
 const templateFile = async (path: string) => readTemplate(await textFile(path, say`the template`));
 
@@ -75,7 +75,7 @@ export async function parseFeedChoice(name: string, options: AddOptions): Promis
 }
 
 async function ownChoice(name: string, options: AddOptions, periodSeconds: number): Promise<Omit<FeedChoice, 'columns'>> {
-  const zone = given(options.zone, (text) => zoneArgument(text, '--zone'));
+  const zone = parseIfGiven(options.zone, (text) => zoneArgument(text, '--zone'));
   const promises = await parsePromises(options);
   const hours = hoursOf(options, null);
   return {
@@ -87,7 +87,7 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
     zone: hours === null || periodSeconds === DAY_SECONDS ? zone?.name : undefined,
     hours,
     every: parseInterval(options),
-    fromMs: given(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
+    fromMs: parseIfGiven(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
     between: promises.between ?? [],
     checkOnDelivery: options.checkOnDelivery === true,
     chart: options.chart,
@@ -105,17 +105,17 @@ export async function parseFeedChange(options: ChangeOptions) {
   return {
     ...(await parsePromises(options)),
     ...(options.terms ? {} : { terms: null }),
-    price: given(options.price, (text) => String(parseCoins(text, '--price'))),
+    price: parseIfGiven(options.price, (text) => String(parseCoins(text, '--price'))),
     dropRanges: options.dropRange,
-    newName: given(options.name, nameArgument),
-    template: await given(options.template, templateFile),
-    gapWaitSeconds: given(options.gapWait, (text) => parseSetting(gapWaitSetting, text)),
+    newName: parseIfGiven(options.name, nameArgument),
+    template: await parseIfGiven(options.template, templateFile),
+    gapWaitSeconds: parseIfGiven(options.gapWait, (text) => parseSetting(gapWaitSetting, text)),
     ...parseSettings(options),
   };
 }
 
 export function parseRecordWithin({ recordWithin }: { readonly recordWithin?: string }): number | undefined {
-  return given(recordWithin, (text) => durationArgument(text, '--record-within'));
+  return parseIfGiven(recordWithin, (text) => durationArgument(text, '--record-within'));
 }
 
 export function nameArgument(text: string): string {
@@ -125,7 +125,7 @@ export function nameArgument(text: string): string {
 
 function parseSettings(options: object) {
   const texts: Record<string, string | undefined> = { ...options };
-  return mapFeedSettings((setting) => given(texts[new Option(setting.flag).attributeName()], (text) => parseSetting(setting, text)));
+  return mapFeedSettings((setting) => parseIfGiven(texts[new Option(setting.flag).attributeName()], (text) => parseSetting(setting, text)));
 }
 
 function parseSetting(setting: FeedSetting, text: string): number {
@@ -137,15 +137,15 @@ function parseSetting(setting: FeedSetting, text: string): number {
 }
 
 async function parsePromises({ description, keywords, licence, termsFile, between, minRows, coverage, maxGap }: PromiseOptions) {
-  const terms = licence === undefined ? await given(termsFile, (path) => textFile(path, say`the terms of use`)) : licences[licence];
+  const terms = licence === undefined ? await parseIfGiven(termsFile, (path) => textFile(path, say`the terms of use`)) : licences[licence];
   return {
     description,
     keywords,
     terms,
     between: between?.map(parseRange),
-    minRows: given(minRows, (text) => wholeNumber(text, '--min-rows', 1)),
-    coverage: coverage === false ? null : given(coverage, parsePercent),
-    maxGapSeconds: maxGap === false ? null : given(maxGap, parseGap),
+    minRows: parseIfGiven(minRows, (text) => wholeNumber(text, '--min-rows', 1)),
+    coverage: coverage === false ? null : parseIfGiven(coverage, parsePercent),
+    maxGapSeconds: maxGap === false ? null : parseIfGiven(maxGap, parseGap),
   };
 }
 

@@ -60,7 +60,7 @@ export async function templateColumns(
     throw answerNeeded(`The source "${options.source}" has no readings yet.`, 'Try again when its first readings have arrived.');
   const suggested = suggest(open, unused());
   if (open.length > 0 && !mayAsk) throw unmatched(open, suggested);
-  for (const [place, column] of open.entries()) chosen.set(column, await askForSeries(column, unused(), suggested[place]));
+  for (const [index, column] of open.entries()) chosen.set(column, await askForSeries(column, unused(), suggested[index]));
 
   const answersOf = (column: TemplateColumn) => ({ unit: units.get(column), isDifference: differences.get(column) });
   const having = (fit: SeriesMatch['fit']) =>
@@ -126,7 +126,7 @@ function givenSeries(template: Pick<Template, 'columns'>, given: readonly Column
 }
 
 function unmatched(columns: readonly TemplateColumn[], suggested: readonly (SourceSeriesView | undefined)[]): AppError {
-  const pairs = columns.map(({ title }, place) => `${suggested[place]?.name ?? 'SERIES'}=${title}`);
+  const pairs = columns.map(({ title }, index) => `${suggested[index]?.name ?? 'SERIES'}=${title}`);
   const optional = columns.flatMap(({ title, optional }) => (optional ? title : []));
   const without = optional.length === 0 ? '' : `Optional columns can stay empty with: ${flags('--without', optional)}  `;
   return answerNeeded(

@@ -17,7 +17,7 @@ import { keepDaysWarning } from '../subscriptions/destination.ts';
 
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
-const FINDING_WORDS = { outside: 'out of range', incomplete: 'with missing readings', skipped: 'skipped' };
+const FINDING_LABELS = { outside: 'out of range', incomplete: 'with missing readings', skipped: 'skipped' };
 
 export function describeMachineCount({ machineCount, working, needAttention }: FleetSummaryView): string {
   return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
@@ -86,7 +86,7 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
 function describeState({ health, findings }: FleetMachineView): string {
   const state = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
   const urgent = findings.find(({ needsAttention }) => needsAttention);
-  return urgent === undefined ? state : `${state}, period ${FINDING_WORDS[urgent.kind]}`;
+  return urgent === undefined ? state : `${state}, period ${FINDING_LABELS[urgent.kind]}`;
 }
 
 function machineRow(machine: FleetMachineView, hasCosts: boolean): string[] {
@@ -105,7 +105,7 @@ function periodMessages({ findings, metTemplate }: FleetMachineView): string[] {
   if (findings.length === 0) return metTemplate ? ['Each delivery of the last 30 days has met the template.'] : [];
   return findings.map(
     ({ kind, count, startMs, why }) =>
-      `Periods ${FINDING_WORDS[kind]} in the last 30 days: ${count}. The latest began at ${formatMs(startMs)}. ${english(why)}`,
+      `Periods ${FINDING_LABELS[kind]} in the last 30 days: ${count}. The latest began at ${formatMs(startMs)}. ${english(why)}`,
   );
 }
 

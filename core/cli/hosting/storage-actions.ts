@@ -21,9 +21,9 @@ interface StorageOptions extends HomeOptions, BucketOptions {
 
 export function show(options: HomeOptions): Promise<void> {
   return inProxyHome(options, async (documents) => {
-    const place = await describeStorage(options.home, documents);
-    addResult('storage-node storage show', place);
-    printFields(place);
+    const location = await describeStorage(options.home, documents);
+    addResult('storage-node storage show', location);
+    printFields(location);
   });
 }
 
@@ -42,9 +42,9 @@ export function toBucket(options: StorageOptions): Promise<void> {
 async function move(home: string, documents: Documents, choice: BucketChoice | null): Promise<void> {
   const before = await bucketOf(documents);
   const { files, lost } = await moveStorage({ home, documents }, choice, (sha256) => printMessage(`copied: ${sha256}`));
-  const place = await describeStorage(home, documents);
-  addResult('storage-node storage s3', { ...place, files, lost });
-  printFields({ ...place, files });
+  const location = await describeStorage(home, documents);
+  addResult('storage-node storage s3', { ...location, files, lost });
+  printFields({ ...location, files });
   for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
   if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))
     printMessage(`Nothing was deleted from the bucket ${before.name} at ${before.endpoint}.`);

@@ -22,9 +22,11 @@ export async function list(typed: string, options: HomeOptions): Promise<void> {
   if (first === undefined)
     print(`No customer yet. Invite one with: ${command(`fleet invite ${shellWord(name)} CUSTOMER --out FOLDER`, options.home)}`);
   else print('', `The code for all customers: ${first.code}`);
-  const obstacles = new Set(views.flatMap(({ obstacle }) => (obstacle ? `${english(obstacle.what)} ${english(obstacle.remedy)}` : [])));
-  warn(...obstacles);
-  if (obstacles.size > 0) setExitCode(1);
+  const blockingErrors = new Set(
+    views.flatMap(({ obstacle }) => (obstacle ? `${english(obstacle.what)} ${english(obstacle.remedy)}` : [])),
+  );
+  warn(...blockingErrors);
+  if (blockingErrors.size > 0) setExitCode(1);
 }
 
 export async function withdraw(typed: string, customer: string, options: ExtrasOptions): Promise<void> {

@@ -22,7 +22,7 @@ export type MatchFlags = Omit<MatchOptions, 'source'>;
  * Returns the options for the machine at `index`.
  * Column options apply only to a command's first machine, and later machines follow its choice.
  */
-export const flagsFor = (place: number, options: MatchFlags): MatchFlags => (place === 0 ? options : { yes: options.yes === true });
+export const flagsFor = (index: number, options: MatchFlags): MatchFlags => (index === 0 ? options : { yes: options.yes === true });
 
 /**
  * Chooses a series for each column.
@@ -62,7 +62,7 @@ export async function matchMachine(
   return chosen.map(({ title = '', series, unit, isDifference }) => ({ title, series, unit, isDifference }));
 }
 
-export function leavingLines({ columns, cadence }: Template, machine: string, matched: readonly MatchedColumn[]): string[] {
+export function describeSentColumns({ columns, cadence }: Template, machine: string, matched: readonly MatchedColumn[]): string[] {
   const lines = columns.flatMap((column) => {
     const match = matched.find(({ title }) => title === column.title);
     if (match === undefined) return [];

@@ -11,7 +11,7 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
 import { confirms } from '../questions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
+import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
 import { printSupply, stopLine } from './supply-output.ts';
 
@@ -69,15 +69,15 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
     const chosen =
       names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
     if (chosen.length === 0) printMessage('The maker has asked for no new column that you need to decide on.');
-    for (const [place, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
+    for (const [index, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
       // Unlike the other column options, `--without` applies to all chosen machines.
-      const flags = { ...flagsFor(place, options), without: options.without?.filter((title) => unanswered.includes(title)) ?? [] };
+      const flags = { ...flagsFor(index, options), without: options.without?.filter((title) => unanswered.includes(title)) ?? [] };
       const isNamed = (title: string) => options.columns?.some((text) => text === title || text.endsWith(`=${title}`));
       const isOpen = (title: string) => unanswered.includes(title) || (isNamed(title) && present.some((each) => each.title === title));
       const open = template.columns.filter(({ title }) => isOpen(title));
       if (open.length === 0) continue;
       const columns = await matchMachine(call, open, { supply, machine, source }, flags);
-      const lines = leavingLines(template, machine, columns);
+      const lines = describeSentColumns(template, machine, columns);
       const consentLines = [
         ...lines,
         "Those who can read this machine's other columns can read these too.",

@@ -29,7 +29,7 @@ import { ask, canAsk, confirms } from '../questions.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
+import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { invitationLines, printSupply, stopLine, termsLines } from './supply-output.ts';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
@@ -150,8 +150,8 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
   const named = { supply: view.supplyId, source };
   const unaccepted = dryRun ? { invitation: options.invitation } : {};
 
-  for (const [place, machine] of names.map((name) => nameArgument(name)).entries()) {
-    const flags = flagsFor(place, options);
+  for (const [index, machine] of names.map((name) => nameArgument(name)).entries()) {
+    const flags = flagsFor(index, options);
     const isSupplied = view.machines.some(({ name, state }) => nameKey(name) === nameKey(machine) && state !== 'ended');
     if (isSupplied && flags.columns === undefined) {
       printMessage(`You have already added the machine ${machine}.`);
@@ -162,9 +162,9 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
     const plan = await call('supply.plan', { ...choice, ...unaccepted });
     if (isSupplied) continue;
     const lines = [
-      ...leavingLines(view.template, machine, columns),
+      ...describeSentColumns(view.template, machine, columns),
       ...planLines(plan),
-      ...(place === 0 ? commonLines(view, plan) : []),
+      ...(index === 0 ? commonLines(view, plan) : []),
       stopLine(view, machine, options.home),
     ];
     if (dryRun) {

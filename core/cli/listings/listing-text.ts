@@ -54,7 +54,7 @@ export function printTrackRecord({ ordered, delivered, failed, deliveredUntilMs 
 
 export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNames): void {
   for (const { buyer, state, openOffers, paid, earned } of buyers)
-    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${roundedCoins(earned)} coins), ${names.words(buyer)}`);
+    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${roundedCoins(earned)} coins), ${names.label(buyer)}`);
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
 }
 

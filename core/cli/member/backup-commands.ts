@@ -14,9 +14,9 @@ export function backupCommand(): Command {
   );
   const secret = (command: Command) =>
     command.option('--backup-passphrase-fd <number>', "read the backup's passphrase from this file descriptor");
-  const home = (command: Command, words: string) =>
+  const home = (command: Command, description: string) =>
     command
-      .requiredOption('--home <folder>', words)
+      .requiredOption('--home <folder>', description)
       .option('--passphrase-fd <number>', "read the home's passphrase from this file descriptor");
   secret(
     home(

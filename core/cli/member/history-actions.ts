@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { privateWords } from '../../operations/confirmed-names.ts';
+import { describePrivateName } from '../../operations/confirmed-names.ts';
 import { type ActivityView, activityKind } from '../../operations/history.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { command } from '../command-hints.ts';
@@ -82,7 +82,7 @@ function historyLine(item: ActivityView, names: PartyNames): string {
     step.padEnd(16),
     offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
     title && `"${title}"`,
-    other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
+    other && names.privateLabel(other.address) && `with ${names.label(other.address)}`,
     isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
   ];
   return parts.filter(Boolean).join('  ').trimEnd();
@@ -101,7 +101,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
     const { items } = await call('person.list', asked);
     addEntries('people list', items);
     for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
-      const label = privateWords({ name, unconfirmedName });
+      const label = describePrivateName({ name, unconfirmedName });
       const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
       print(
         [...parts, confirmedName && `${confirmedName} (confirmed name)`, label && english(label), mine && '(yours)']

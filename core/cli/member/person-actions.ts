@@ -64,10 +64,10 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
-  const { createParticipant, openParticipant, openUnfinishedParticipant, withLatestNetwork } = await import(
+  const { createMemberHome, unlockMemberHome, unlockUnfinishedHome, withLatestNetwork } = await import(
     '../../services/member/home/participant-home.ts'
   );
-  const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
+  const created = (await unlockUnfinishedHome(joining)) ?? (await createMemberHome(joining)).openHome;
   await created.close();
   addResult('join', { home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
@@ -82,14 +82,14 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
   if (applicant !== undefined) return withMember(options, (call) => apply(call, applicant, options.home, restored));
 
-  const opened = await openParticipant(joining);
-  const participant = await withLatestNetwork(opened, joining, (error) => printMessage(error.message));
+  const opened = await unlockMemberHome(joining);
+  const openHome = await withLatestNetwork(opened, joining, (error) => printMessage(error.message));
   try {
-    if ((await participant.membership.resume()) === undefined)
+    if ((await openHome.membership.resume()) === undefined)
       throw argumentInvalid('this network knows no member with this recovery phrase; check the network file, or repeat with --name');
-    printAdmission(await participant.membership.application(), options.home, true);
+    printAdmission(await openHome.membership.application(), options.home, true);
   } finally {
-    await participant.close();
+    await openHome.close();
   }
 }
 
@@ -201,8 +201,8 @@ export async function renew(options: HomeOptions & { readonly pseudonym?: string
     const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
     addResult('identity renew', { pseudonyms });
     for (const { index, address, expires, isRevoked, isRenewed } of pseudonyms) {
-      const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(expires)}`;
-      print(`pseudonym ${index}  ${address}  ${words}`);
+      const description = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(expires)}`;
+      print(`pseudonym ${index}  ${address}  ${description}`);
     }
     if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
       print('A pseudonym can be renewed only in the six months before it expires.');
@@ -307,8 +307,9 @@ function printCompanies({ needed, companies }: AdmissionView): void {
 function parseApplicant({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
   const roles = names.map(roleArgument);
   const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
-  const place = parsed.error?.issues[0]?.path[0];
-  if (place !== undefined) throw argumentInvalid(`--${String(place)} takes one line of visible characters, not too long and not empty`);
+  const invalidField = parsed.error?.issues[0]?.path[0];
+  if (invalidField !== undefined)
+    throw argumentInvalid(`--${String(invalidField)} takes one line of visible characters, not too long and not empty`);
   return { realName: name, contact, roles };
 }
 

@@ -32,10 +32,10 @@ export async function statement(month: string | undefined, options: HomeOptions 
 
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(`${formatSeconds(atSeconds)}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd());
-    print(`  With ${names.words(other)}`);
+    print(`  With ${names.label(other)}`);
   }
   print(resultLine(found), ...debtLines(found));
-  const of = (address: string) => names.privateWords(address);
+  const of = (address: string) => names.privateLabel(address);
   if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now(), { of }));
 }
 

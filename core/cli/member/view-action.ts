@@ -198,8 +198,8 @@ async function readStatistics(call: Call, shown: View, chosen: readonly ViewerSe
     const some = numbers.slice(first, first + SERIES_READ_MAX);
     const read = await call('viewer.read', { ...shown, series: some.map(({ id }) => id), buckets: BUCKETS });
     warnings.push(...read.warnings.map((warning) => ofMachine(machine, english(warning))));
-    for (const [place, { statistics }] of read.series.entries()) {
-      const { title, unit } = some[place] as ViewerSeries;
+    for (const [index, { statistics }] of read.series.entries()) {
+      const { title, unit } = some[index] as ViewerSeries;
       series.push({ ...(machine && { machine }), title, unit, ...statistics });
     }
   }

@@ -79,7 +79,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   notifyNewHome();
 
   const services: ChildProcess[] = [];
-  const leave = async () => {
+  const cleanUp = async () => {
     await Promise.all(services.map(stopService));
     // An interrupted demo may still be writing files, so retry if the folder cannot be removed.
     if (options.keep === undefined) await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 50 });
@@ -90,7 +90,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     if (isInterrupted) return;
     isInterrupted = true;
     printMessage('', `Stopped by ${signal}.`);
-    void leave().finally(() => process.exit(1));
+    void cleanUp().finally(() => process.exit(1));
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
 
@@ -133,7 +133,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     addResult('demo', { holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);
   } finally {
-    await leave();
+    await cleanUp();
     for (const signal of stopSignals) process.off(signal, interrupted);
   }
 }

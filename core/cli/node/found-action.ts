@@ -23,9 +23,9 @@ export async function found(addresses: string[], options: FoundOptions): Promise
   const progress = await withOperator(options, (call) => call('ownNetwork.found', { name, addresses }));
   if (progress !== null) {
     const { id, code } = progress;
-    const words = english(progress.words);
-    addResult('node found', { id, code, words });
-    print(words, '', 'Each other company compares the code, and runs:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
+    const description = english(progress.words);
+    addResult('node found', { id, code, words: description });
+    print(description, '', 'Each other company compares the code, and runs:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
     printMessage('Your node does the rest by itself, also without this command. Repeat the command to see the progress.');
     onProgress(progress);
     if (!options.wait) return;

@@ -12,7 +12,7 @@ import { addResult, print, printMessage } from '../output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 import { firewallLines } from './next-step.ts';
-import { type PlaceFlags, parsePlace } from './up-action.ts';
+import { type EndpointFlags, parseEndpoints } from './up-action.ts';
 
 interface PlanOptions extends HomeOptions {
   readonly lockOutOlderMembers?: boolean;
@@ -33,11 +33,11 @@ export function remove(company: string, options: PlanOptions & { readonly succes
   return add(options.successor ?? [], options, [company]);
 }
 
-export async function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
-  const place = { ...parsePlace(options), newCertificate: options.newCertificate };
+export async function move(options: PlanOptions & EndpointFlags & { readonly newCertificate?: boolean }): Promise<void> {
+  const endpoints = { ...parseEndpoints(options), newCertificate: options.newCertificate };
   await lockOf(options); // A stop signal must still end the prompt for the passphrase.
   await run(options, (plan) =>
-    abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', { ...plan, ...place }), signal)),
+    abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', { ...plan, ...endpoints }), signal)),
   );
 }
 
@@ -76,9 +76,9 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
 /** Prints a plan. With `wait`, also prints its progress until it is done. */
 export async function followPlan(proposed: PlanProgress, options: PlanOptions): Promise<void> {
   const { id, code, state, missing } = proposed;
-  const words = english(proposed.words);
-  addResult('node add', { id, code, words, state, missing });
-  print(words, '');
+  const description = english(proposed.words);
+  addResult('node add', { id, code, words: description, state, missing });
+  print(description, '');
   if (state === 'approvals')
     print('The other companies compare the code, and run:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
   printMessage('The nodes do the rest by themselves, also without this command. Repeat the command to see the progress.');

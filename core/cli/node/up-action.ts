@@ -24,7 +24,7 @@ import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import { firewallLines, nextStep } from './next-step.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
-export interface PlaceFlags extends ReachOptions {
+export interface EndpointFlags extends ReachOptions {
   readonly port?: string;
   readonly validatorPort?: string;
   readonly listen?: string;
@@ -32,7 +32,7 @@ export interface PlaceFlags extends ReachOptions {
   readonly direct?: boolean;
 }
 
-interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
+interface UpOptions extends HomeOptions, EndpointFlags, MetricsOptions {
   readonly found?: boolean;
   readonly name?: string;
   readonly start?: boolean;
@@ -41,14 +41,14 @@ interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
 
 export async function up(options: UpOptions): Promise<void> {
   const { home, name, metrics, keysFolder } = options;
-  const place = parsePlace(options);
+  const endpoints = parseEndpoints(options);
   const exists = await HomeStore.exists(join(home, 'operator'));
   if (!exists && name === undefined) throw argumentInvalid(`there is no node in ${home}; to create one, specify --name and --host`);
   const lock = await (exists ? lockOf(options) : newLockOf(options, 'New passphrase for the node: '));
   await withOperator(options, (call) =>
     options.found
-      ? call('ownNetwork.foundNode', { name, ...place, startsLater: options.start === false })
-      : call('ownNetwork.initNode', { name, ...place }),
+      ? call('ownNetwork.foundNode', { name, ...endpoints, startsLater: options.start === false })
+      : call('ownNetwork.initNode', { name, ...endpoints }),
   );
 
   const card = await ownNodeCard(home);
@@ -69,7 +69,7 @@ export async function up(options: UpOptions): Promise<void> {
   });
 }
 
-export function parsePlace(flags: PlaceFlags) {
+export function parseEndpoints(flags: EndpointFlags) {
   const portOf = (text: string | undefined, flag: string) => (text === undefined ? undefined : wholeNumber(text, flag, 0, 65_535));
   return {
     ...parseReach(flags),

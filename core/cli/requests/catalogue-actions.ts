@@ -212,7 +212,7 @@ async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
   if (!original?.isIncluded || original.beyond.length === 0) return;
   warn(
     `Buyers also get the original file "${original.name}", which holds more than the table:`,
-    ...original.beyond.map((words) => `  ${english(words)}`),
+    ...original.beyond.map((description) => `  ${english(description)}`),
     'To prevent that, end the listing with listing remove, and add it again with --no-original.',
   );
 }

@@ -41,7 +41,7 @@ function printRequest({ requestId, publisher, terms, words }: RequirementView, n
   const { price, deadline, exclusiveUntil, checkOnDelivery } = terms;
   const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(exclusiveUntil)}`;
   print(`${requestId}  ${describePrice(price)}, until ${formatSeconds(deadline)}${exclusive}`);
-  print(`Requested by ${names.words(publisher)}`);
+  print(`Requested by ${names.label(publisher)}`);
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);
   if (checkOnDelivery) print(`  ${describeReadingCheck(true)}`);
@@ -122,13 +122,13 @@ export async function wanted(typed: readonly string[], options: HomeOptions): Pr
   });
 }
 
-export async function past(words: readonly string[], options: HomeOptions & { readonly limit: string }): Promise<void> {
+export async function past(searchTerms: readonly string[], options: HomeOptions & { readonly limit: string }): Promise<void> {
   const limit = wholeNumber(options.limit, '--limit', 1);
-  const { items, total } = await withMember(options, (call) => call('market.requests', { search: words.join(' '), limit }));
+  const { items, total } = await withMember(options, (call) => call('market.requests', { search: searchTerms.join(' '), limit }));
   addEntries('request past', items);
   for (const { requestId, price, paid, words: requirement } of items)
     print(`${requestId}  ${describePrice(price)}, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
-  if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request contains these words.');
+  if (total === 0) print(searchTerms.length === 0 ? 'No request has been published.' : 'No request contains these words.');
   if (total > limit) print(`These are the latest ${limit} of ${total} requests. To see more, raise --limit.`);
 }
 

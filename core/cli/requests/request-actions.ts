@@ -121,11 +121,11 @@ export async function check(options: HomeOptions & ConditionOptions & { readonly
   else if (options.sample !== undefined) await checkSamples(words, options.sample);
 }
 
-async function checkSamples(words: Requirement, files: readonly string[]): Promise<void> {
+async function checkSamples(requirement: Requirement, files: readonly string[]): Promise<void> {
   const { readSample } = await import('../../services/data/samples.ts');
   const samples = [];
   for (const file of files) {
-    const tried = trySample(words, await readSample(file));
+    const tried = trySample(requirement, await readSample(file));
     const holds = isMet(tried);
     samples.push({ file, holds, trial: trialFields(tried) });
     print(`${file} ${holds ? 'meets' : 'does not meet'} the conditions:`);

@@ -77,12 +77,15 @@ export function printConditions({ title, slots, keywords, named }: Requirement):
   if (named) printMessage('  Only from owners with a confirmed name');
 }
 
-export function printTerms({ price, deadline, exclusiveUntil, checkOnDelivery }: Omit<TermsView, 'deposit'>, words: Requirement): void {
+export function printTerms(
+  { price, deadline, exclusiveUntil, checkOnDelivery }: Omit<TermsView, 'deposit'>,
+  requirement: Requirement,
+): void {
   printMessage(
     `You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${describeTime(deadline * 1000)}.`,
   );
   if (exclusiveUntil > 0) printMessage(`Data that you buy may be sold to nobody else until ${describeTime(exclusiveUntil * 1000)}.`);
-  const { rows, seconds } = provingAsked(words);
+  const { rows, seconds } = provingAsked(requirement);
   if (checkOnDelivery) printMessage(describeReadingCheck(true));
   else if (rows >= LARGE_ROWS)
     printMessage(

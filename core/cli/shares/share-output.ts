@@ -7,7 +7,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
-import { confirmedWords } from '../../operations/confirmed-names.ts';
+import { describeConfirmedName } from '../../operations/confirmed-names.ts';
 import { shownObstacle } from '../../operations/share-obstacle.ts';
 import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareView } from '../../operations/shares.ts';
 import { describeTime } from '../arguments.ts';
@@ -37,13 +37,14 @@ export function limitLines({ sealed }: { readonly sealed?: boolean }): string[] 
   return sealed ? ['What sealing does not protect against:', ...indented(limitsOfSealing.map(english))] : [];
 }
 
-const describeParty = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
+const describeParty = ({ address, name }: Party) =>
+  `${address}, ${name === null ? 'no confirmed name' : english(describeConfirmedName(name))}`;
 
 /** Returns what delays or blocks a delivery. A missing confirmation is left out, because the next steps explain it. */
 function troubleLines(view: ShareView | InvitationView): string[] {
   const { delivery } = view;
-  const obstacle = shownObstacle(view);
-  if (obstacle !== null) return [`WARNING  ${english(obstacle.what)} ${english(obstacle.remedy)}`];
+  const blockingError = shownObstacle(view);
+  if (blockingError !== null) return [`WARNING  ${english(blockingError.what)} ${english(blockingError.remedy)}`];
   if (delivery === null || delivery.state === 'working' || delivery.cause === 'confirmation') return [];
   const text = [delivery.why, delivery.remedy].flatMap((sentence) => (sentence === null ? [] : english(sentence))).join(' ');
   return [delivery.state === 'blocked' ? `WARNING  ${text}` : text];
@@ -108,23 +109,23 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
 }
 
 function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: InvitationView, home: string, step: string): string[] {
-  const goOn = `Then repeat ${step}, or leave this running: ${command('run', home)}`;
+  const resumeHint = `Then repeat ${step}, or leave this running: ${command('run', home)}`;
   const whileRunning = `Deliveries arrive only while this runs: ${command('run', home)}`;
   const phone = isConfirmed
     ? []
     : ['Tell the owner your code by phone, unless you have done so. No data is sent until the owner has confirmed you.'];
-  const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : goOn;
+  const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : resumeHint;
   const forFeed = isConfirmed ? whileRunning : `Then leave this running: ${command('run', home)}`;
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;
   const steps: Record<InvitationView['state'], string[]> = {
-    joining: ['The operator must approve your application first.', goOn],
-    'needs-role': [`You need the buyer's role. Ask for it with: ${command('identity add-role buyer', home)}`, goOn],
+    joining: ['The operator must approve your application first.', resumeHint],
+    'needs-role': [`You need the buyer's role. Ask for it with: ${command('identity add-role buyer', home)}`, resumeHint],
     'needs-delegate': ['This invitation must be accepted by a delegate of yours. Repeat share accept with --delegate and --out.'],
     'needs-consent': [
       ...(terms === null ? [] : [describeTerms(terms.hash as Hex, home)]),
       `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
     ],
-    waiting: code === null ? [goOn] : [...phone, kind === 'feed' ? forFeed : meanwhile],
+    waiting: code === null ? [resumeHint] : [...phone, kind === 'feed' ? forFeed : meanwhile],
     receiving: [whileRunning],
     delivered: [],
     ended: [`The owner has ended this share. ${delivered > 0 ? 'You keep what was delivered.' : 'Nothing was delivered to you.'}`],

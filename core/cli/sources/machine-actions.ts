@@ -34,7 +34,7 @@ interface BrowseOptions extends MachineOptions {
   readonly wait?: string;
 }
 
-export async function browse(where: string, words: readonly string[], options: BrowseOptions): Promise<void> {
+export async function browse(where: string, searchTerms: readonly string[], options: BrowseOptions): Promise<void> {
   const limit = options.limit === undefined ? ITEMS : wholeNumber(options.limit, '--limit', 1, 100_000);
   const seconds = options.wait === undefined ? 5 : wholeNumber(options.wait, '--wait', 0, 540);
   const { top, isWhole, notes } = await withMachine(where, options, async (call, { connectionId, address }) => {
@@ -42,7 +42,7 @@ export async function browse(where: string, words: readonly string[], options: B
       warn(`A broker shows only the topics that get messages. Listening for ${seconds} seconds.`);
       await wait(seconds * 1000);
     }
-    return readTree(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
+    return readTree(call, connectionId, { parent: options.under ?? null, search: searchTerms.join(' ') || undefined, limit });
   });
 
   const rows = flattenTree(top);
@@ -120,10 +120,10 @@ async function readTree(call: Call, connectionId: string, asked: { parent: strin
   const top: Branch[] = [];
   const notes = new Set<string>();
   // The items to expand, each with its list of children. An OPC UA address space may have cycles, so each item is expanded only once.
-  const places = new Map([[asked.parent, top]]);
+  const childrenByParent = new Map([[asked.parent, top]]);
   let left = asked.limit;
   let isWhole = true;
-  for (const [parent, branches] of places) {
+  for (const [parent, branches] of childrenByParent) {
     if (left === 0) return { top, notes, isWhole: false };
     const { items, total, note } = await call('source.browse', { connectionId, parent, search: asked.search, limit: left });
     left -= items.length;
@@ -134,7 +134,8 @@ async function readTree(call: Call, connectionId: string, asked: { parent: strin
       branches.push({ item, children });
       // An OPC UA server's description of itself has hundreds of values, which would crowd out those of the plant.
       const isStandard = asked.parent === null && /^i=\d+$/.test(item.id);
-      if (item.hasChildren && !isStandard && asked.search === undefined && !places.has(item.id)) places.set(item.id, children);
+      if (item.hasChildren && !isStandard && asked.search === undefined && !childrenByParent.has(item.id))
+        childrenByParent.set(item.id, children);
     }
   }
   return { top, notes, isWhole };

@@ -105,9 +105,9 @@ export async function list(options: HomeOptions): Promise<void> {
   }
 }
 
-export async function show(name: string, words: readonly string[], options: HomeOptions): Promise<void> {
+export async function show(name: string, searchTerms: readonly string[], options: HomeOptions): Promise<void> {
   const [source, { items }] = await withMember(options, (call) =>
-    Promise.all([call('source.get', { name }), call('source.series', { name, search: words.join(' ') })]),
+    Promise.all([call('source.get', { name }), call('source.series', { name, search: searchTerms.join(' ') })]),
   );
   addResult('source show', { ...sourceFields(source, options.home), seriesList: items });
 
@@ -130,9 +130,9 @@ export async function show(name: string, words: readonly string[], options: Home
     print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${isoOrNull(lastMs)}, ${readings} readings`);
   if (items.length > SERIES_PRINTED) print(`There are ${items.length - SERIES_PRINTED} more series. Add words to search for them.`);
   printGaps(source);
-  const found = source.problems.filter(({ series }) => matches(words.join(' '), series ?? ''));
+  const found = source.problems.filter(({ series }) => matches(searchTerms.join(' '), series ?? ''));
   printProblems(source, found, options.home);
-  const isPrinted = source.obstacle?.code === 'SOURCE_QUESTION' && words.length === 0;
+  const isPrinted = source.obstacle?.code === 'SOURCE_QUESTION' && searchTerms.length === 0;
   printTrouble(isPrinted ? { ...source, obstacle: null } : source, options.home);
 }
 

@@ -60,7 +60,7 @@ export function sourceCommand(): Command {
   homeCommand(source, 'show', 'show a source with its latest values, gaps and problems')
     .argument('<name>', 'name of the source')
     .argument('[words...]', 'show only series that contain all of these words')
-    .action(async (name, words, options) => (await actions()).show(name, words, options));
+    .action(async (name, searchTerms, options) => (await actions()).show(name, searchTerms, options));
   addRuleCommand(source);
   addRepairCommands(source);
   homeCommand(source, 'token', "replace a source's token; the old one stops working at once")
@@ -130,12 +130,12 @@ function addMachineCommands(source: Command): void {
     .option('--under <id>', 'show only what lies below this item')
     .option('--limit <count>', 'show at most this many items (default: 200)')
     .option('--wait <seconds>', "listen for a broker's messages for this long (default: 5)")
-    .action(async (place, words, options) => (await machineActions()).browse(place, words, options));
+    .action(async (target, searchTerms, options) => (await machineActions()).browse(target, searchTerms, options));
   withAccess(homeCommand(source, 'watch', "show a machine's live values; nothing is stored"))
     .argument('<where>', where)
     .argument('[ids...]', "ids from `source browse` (default: the source's values, or the first 200)")
     .option('--seconds <count>', 'stop after this time (default: at Ctrl-C)')
-    .action(async (place, ids, options) => (await machineActions()).watch(place, ids, options));
+    .action(async (target, ids, options) => (await machineActions()).watch(target, ids, options));
   const change = homeCommand(source, 'change', "change a source's address, login, certificate or values; its readings and feeds stay");
   withChoice(withAccess(change, "a listener's certificate chain (PEM), or the user's certificate at a machine"))
     .argument('<name>', 'name of the source')

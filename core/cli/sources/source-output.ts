@@ -91,7 +91,7 @@ export function printGaps({ gaps }: SourceView): void {
 
 /** Spells a rule as the options of `source rule`. */
 export function ruleText({ match, time, sensor, quality, good, lists, sampleRate }: RuleView): string {
-  const words = [
+  const args = [
     option('--for', match),
     time && option('--time-field', time),
     sensor && `--sensor-field ${sensor.map(shellWord).join(' ') || 'none'}`,
@@ -100,7 +100,7 @@ export function ruleText({ match, time, sensor, quality, good, lists, sampleRate
     lists && `--lists ${lists}`,
     sampleRate && option('--sample-rate', sampleRate),
   ];
-  return words.filter(Boolean).join(' ');
+  return args.filter(Boolean).join(' ');
 }
 
 export function printTrouble({ name, state, obstacle, machine }: SourceView, home: string): void {

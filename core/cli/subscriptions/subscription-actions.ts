@@ -132,7 +132,7 @@ export function accept(
   });
 }
 
-export async function exportStretch(subscriptionId: string, file: string, options: ExportOptions): Promise<void> {
+export async function exportTimeRange(subscriptionId: string, file: string, options: ExportOptions): Promise<void> {
   const asked = { subscriptionId, ...(await parseExport(file, options)) };
   await withMember(options, async (call) => reportExport(file, await call('subscription.export', asked, { onProgress: printProgress })));
 }
@@ -144,14 +144,14 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
 }
 
 function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason, finding }: DeliveryView): string {
-  const words = [iso(startMs), inTable === false ? 'delivered, not in the table' : periodState(state)];
-  if (rows !== null) words.push(`${rows} rows`);
-  if (coverage !== null) words.push(`${coverage} % coverage`);
-  if (longestGapMs !== null) words.push(`longest gap ${longestGapMs / 1000} s`);
-  if (rounding.length > 0) words.push('rounded');
-  if (reason !== null) words.push(english(reason));
-  if (finding !== null) words.push(`${finding.kind}: ${english(finding.why)}`);
-  return words.join('  ');
+  const parts = [iso(startMs), inTable === false ? 'delivered, not in the table' : periodState(state)];
+  if (rows !== null) parts.push(`${rows} rows`);
+  if (coverage !== null) parts.push(`${coverage} % coverage`);
+  if (longestGapMs !== null) parts.push(`longest gap ${longestGapMs / 1000} s`);
+  if (rounding.length > 0) parts.push('rounded');
+  if (reason !== null) parts.push(english(reason));
+  if (finding !== null) parts.push(`${finding.kind}: ${english(finding.why)}`);
+  return parts.join('  ');
 }
 
 function describeCost({ price, spent, budget }: SubscriptionView): string {
@@ -174,7 +174,7 @@ async function report(
   printFields({
     subscription: subscriptionId,
     feed: title,
-    'recorded by': names.words(view.owner),
+    'recorded by': names.label(view.owner),
     ...(view.readers !== null && { readers: english(view.readers.text) }),
     state,
     health: describeHealth(view.health),

@@ -61,7 +61,7 @@ export function subscriptionCommand(): Command {
     .option('--budget <coins>', 'the maximum cost of all periods together; needed if the feed was free')
     .action(async (id, version, options) => (await actions()).accept(id, version, options));
   exportOptions(about('export', 'write the received data to one file; the table of the subscription stays as it is')).action(
-    async (id, file, options) => (await actions()).exportStretch(id, file, options),
+    async (id, file, options) => (await actions()).exportTimeRange(id, file, options),
   );
   homeCommand(subscription, 'found', 'after a restore, list your unfinished subscriptions on the chain, and how to continue them')
     .option('--link <link>', 'the link of the feed, if it is unlisted')

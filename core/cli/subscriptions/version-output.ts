@@ -25,12 +25,12 @@ export function newVersionLines(view: SubscriptionView, home: string): string[] 
   lines.push(
     `The terms of use ${changes.includes('terms') ? 'change' : 'stay'}. ${terms === null ? 'There are none.' : describeTerms(terms.hash as Hex, home)}`,
   );
-  const words = [`subscription accept ${view.subscriptionId} ${version}`];
-  if (changes.includes('price')) words.push(`--price ${coins(price)}`);
-  if (changes.includes('price') && view.price === '0') words.push('--budget COINS');
-  if (changes.includes('terms') && terms !== null) words.push(`--terms ${terms.hash}`);
+  const args = [`subscription accept ${view.subscriptionId} ${version}`];
+  if (changes.includes('price')) args.push(`--price ${coins(price)}`);
+  if (changes.includes('price') && view.price === '0') args.push('--budget COINS');
+  if (changes.includes('terms') && terms !== null) args.push(`--terms ${terms.hash}`);
   lines.push('It applies to every period that you have not bought, also to past ones.');
-  lines.push(`To accept it: ${command(words.join(' '), home)}`);
+  lines.push(`To accept it: ${command(args.join(' '), home)}`);
   return [`The feed has a new version, ${version}:`, ...lines.map((line) => `  ${line}`)];
 }
 

@@ -55,8 +55,8 @@ async function tryOffer(call: Call, request: string, dataset: string, { columns,
 
 /** Joins the result for each column with the conditions of the request. */
 function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): TriedSlot[] {
-  return slots.map(({ column: position, fits, doubt, claims }, place) => {
-    const slot = words.slots[place] as RequirementSlot;
+  return slots.map(({ column: position, fits, doubt, claims }, slotIndex) => {
+    const slot = words.slots[slotIndex] as RequirementSlot;
     const column = columns[position ?? -1];
     return {
       slot,
@@ -167,7 +167,7 @@ async function listOffers(call: Call, home: string): Promise<void> {
           `${offerId}  ${stateLabel(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
           `  ${describeNextStep(offer, 'owner', trust, home)}`,
         );
-        if (sale !== undefined) print(`  Requested by ${names.words(offer.consumer)}`);
+        if (sale !== undefined) print(`  Requested by ${names.label(offer.consumer)}`);
         return { ...offerFields(offer), ...partyNameFields(offer, names), datasetId };
       });
       addEntries('offer list', entries);

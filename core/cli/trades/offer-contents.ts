@@ -21,7 +21,7 @@ export async function printContents(call: Call, offered: Offered): Promise<void>
     return printMessage(...notes.map((note) => `! ${english(note)}`));
   }
   const unasked = columns.filter(({ source, type }) => type !== 'time' && !asked.includes(source)).map(({ name }) => name);
-  const beyond = original?.beyond.map((words) => `    ${english(words)}`) ?? [];
+  const beyond = original?.beyond.map((description) => `    ${english(description)}`) ?? [];
   const more = [
     ...(unasked.length > 0 ? [`  Columns that were not requested: ${titleList(unasked)}.`] : []),
     ...(original && unasked.length + beyond.length > 0

@@ -38,7 +38,7 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
     const subject = datasetName ?? words?.title ?? `dataset ${datasetId}`;
     print(
       `${formatSeconds(atSeconds)}  ${isFree(offer.price) ? 'free' : withCoinUnit(roundedCoins(offer.price))}  ${subject}`,
-      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.words(side === 'owner' ? buyer : owner)}`,
+      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.label(side === 'owner' ? buyer : owner)}`,
     );
     return { ...offer, ...partyNameFields(offer, names), atSeconds };
   });

@@ -152,7 +152,7 @@ async function listPurchases(call: Call, home: string): Promise<void> {
       print(
         `${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`,
         `  ${error ? describeUnknownStep(error) : nextStep(purchase, trust, home)}`,
-        `  From ${names.words(purchase.owner)}`,
+        `  From ${names.label(purchase.owner)}`,
       );
       return { ...purchaseFields(purchase), ...(error && { error }) };
     });

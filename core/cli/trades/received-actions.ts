@@ -12,7 +12,7 @@ import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { recordedBy } from '../../operations/confirmed-names.ts';
 import { notePathOf } from '../../operations/purchases.ts';
-import type { RequirementWordsView } from '../../operations/requests.ts';
+import type { RequirementDescriptionView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { id32, offerIdArgument } from '../arguments.ts';
@@ -75,7 +75,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
         remedy: 'Receive the data first. A trade of version 1 records no origin.',
       });
     const { owner, confirmed, words, extent } = found;
-    const label = confirmed === null ? (await partyNames(call, [])).privateWords(owner) : undefined;
+    const label = confirmed === null ? (await partyNames(call, [])).privateLabel(owner) : undefined;
     const terms = (found.terms?.hash ?? null) as Hex | null;
     const doubts = doubtLines(found);
     const warnings = differences(found);
@@ -129,7 +129,7 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
   const format = exportFormatOf(file, options.decimalComma === true);
   return withMember(options, async (call) => {
     const { words } = await call('requirement.get', { requestId });
-    const exported = await call('requirement.export', { requestId, format, ...newFile(file, words) });
+    const exported = await call('requirement.export', { requestId, format, ...newFileFields(file, words) });
     const { purchases = [], leftOut = [] } = exported;
     addResult('request export', {
       rows: purchases.reduce((sum, { rows }) => sum + rows, 0),
@@ -160,15 +160,15 @@ export async function deleteData(offer: string, options: HomeOptions): Promise<v
 
 async function buildSaveRequest(call: Call, offer: string, file: string) {
   const offerId = String(offerIdArgument(offer));
-  return { offerId, ...newFile(file, (await call('market.origin', { offerId }))?.words) };
+  return { offerId, ...newFileFields(file, (await call('market.origin', { offerId }))?.words) };
 }
 
 /**
  * Returns the request fields for saving data to `file`.
  * They forbid overwriting an existing file, and ask for a note beside the file that says where the data comes from.
  */
-function newFile(file: string, words: RequirementWordsView | null | undefined) {
-  const conditions = words ? requirementLine({ version: words.version, slots: words.slots, keywords: [] }) : '';
+function newFileFields(file: string, requirement: RequirementDescriptionView | null | undefined) {
+  const conditions = requirement ? requirementLine({ version: requirement.version, slots: requirement.slots, keywords: [] }) : '';
   return { path: resolve(file), keepsExisting: true, note: { language: 'en' as const, conditions } };
 }
 

@@ -8,7 +8,7 @@ import { isFree } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
-import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
+import { FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
@@ -57,7 +57,7 @@ export function describeNextStep(
   trust: TradeTrustView,
   home: string,
 ): string {
-  const run = (words: string) => command(`${words} ${offerId}`, home);
+  const run = (subcommand: string) => command(`${subcommand} ${offerId}`, home);
   if (sale === undefined)
     return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : 'Waiting for the owner.'}`;
   const { state, hasTimedOut, isEarlierMarket } = sale;
@@ -113,7 +113,7 @@ const factLabels: Readonly<Record<string, string>> = {
 /** Formats a condition's bound, or the value found in the data. A time is shown with its zone, and a measurement with `unit`. */
 function formatFigure(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
   if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : describeTime(timeOfBound(figure));
-  if ((placeOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
+  if ((indexOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
   const days = kind === 'time' ? Number(figure) / DAY_SECONDS : 0;
   return Number.isInteger(days) && days > 0 ? `${days} ${days === 1 ? 'day' : 'days'}` : `${figure} ${unitForPeople(unit)}`;
 }
@@ -154,14 +154,14 @@ export function printMisread({ slots }: Requirement): void {
 export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, isForOwner = true): void {
   const line = (mark: string, text: string) => print(`  ${mark}  ${text}`);
   for (const { slot, position, unit, fits, doubt, claims } of tried) {
-    const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
+    const localize = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
     if (doubt !== null) line(fits ? 'DOUBT' : 'FAILS', english(doubt));
     else if (position === null)
       line('FAILS', `no ${slot.kind} column "${slot.asks}"${isForOwner ? '; choose another with --columns' : ''}`);
     else if (!fits)
       line(
         'FAILS',
-        `column ${position + 1} (${inWords(unit)}) does not measure what "${slot.asks}" (${inWords(unitAsked(slot))}) asks for`,
+        `column ${position + 1} (${localize(unit)}) does not measure what "${slot.asks}" (${localize(unitAsked(slot))}) asks for`,
       );
     for (const { claim, holds, found, own } of fits ? claims : []) {
       const asked = found === null ? null : formatFigure(found, slot, claim, unitAsked(slot));

@@ -24,17 +24,17 @@ const watch = { onProgress: printProgress };
 
 /** Runs `offer continue`. */
 export function continueOffer(call: Call, offer: string, home: string): Promise<boolean> {
-  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+  return ifVersion1(call, offerIdParser(offer), async ({ offerId }) => {
     await call('offer.continue', { offerId }, watch);
-    const held = await call('version1.offer', { offerId });
-    addResult('offer continue', held ?? unrecordedOfferFields(offerId));
-    print(describeNextStep(held, offerId, 'owner', home));
+    const marketOffer = await call('version1.offer', { offerId });
+    addResult('offer continue', marketOffer ?? unrecordedOfferFields(offerId));
+    print(describeNextStep(marketOffer, offerId, 'owner', home));
   });
 }
 
 /** Runs `offer revoke`, `claim`, `expire` or `post`, or `purchase acknowledge`, `not-delivered` or `refund`. */
 export function takeStep(call: Call, step: RequestOf<'offer.step'>['step'], offer: string): Promise<boolean> {
-  return ifOwned(call, offerNamed(offer), async ({ offerId }) => printFinal(step, await call('offer.step', { offerId, step })));
+  return ifVersion1(call, offerIdParser(offer), async ({ offerId }) => printFinal(step, await call('offer.step', { offerId, step })));
 }
 
 /** Runs `purchase fetch`, `accept`, `receive` or `confirm`. */
@@ -44,7 +44,7 @@ export function continuePurchase(
   { accept, confirm, ownerName }: { readonly accept: boolean; readonly confirm: boolean; readonly ownerName: string | undefined },
   home: string,
 ): Promise<boolean> {
-  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+  return ifVersion1(call, offerIdParser(offer), async ({ offerId }) => {
     if (accept) await call('purchase.accept', { offerId, ownerName }, watch);
     else await call(confirm ? 'purchase.confirm' : 'purchase.receive', { offerId }, watch);
     const purchase = (await call('version1.purchases', {})).find((each) => each.offerId === offerId) as PurchaseView;
@@ -56,7 +56,7 @@ export function continuePurchase(
 
 /** Runs `purchase save`. */
 export function savePurchase(call: Call, offer: string, file: string): Promise<boolean> {
-  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+  return ifVersion1(call, offerIdParser(offer), async ({ offerId }) => {
     const { sha256, bytes, name } = await call('received.save', { offerId, path: resolve(file), keepsExisting: true });
     addResult('purchase save', { file, name, bytes, sha256: sha256?.slice(2) });
     print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256?.slice(2)}, saved as ${file}`);
@@ -65,7 +65,7 @@ export function savePurchase(call: Call, offer: string, file: string): Promise<b
 
 /** Runs `activity`. */
 export function showActivity(call: Call, offer: string, home: string): Promise<boolean> {
-  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+  return ifVersion1(call, offerIdParser(offer), async ({ offerId }) => {
     const found = await call('version1.events', { offerId });
     if (found === null) throw argumentInvalid(`there is no offer ${offer} on the chain`);
     addResult('activity', found.offer);
@@ -79,7 +79,7 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
 export async function continueRequest(call: Call, request: string): Promise<boolean> {
   // If the network has not been upgraded yet, let the version 2 command report that no request can be published.
   if (await call('version1.owns', {})) return false;
-  return ifOwned(call, requestNamed(request), async ({ requestId }) => {
+  return ifVersion1(call, requestIdParser(request), async ({ requestId }) => {
     const own = (await call('version1.requirements', {})).find((each) => each.requestId === requestId);
     if (own?.state !== 'published')
       throw new AppError('REQUIREMENT_OUTDATED', {
@@ -94,7 +94,7 @@ export async function continueRequest(call: Call, request: string): Promise<bool
 
 /** Runs `request offers`. */
 export function listOffersFor(call: Call, request: string, home: string): Promise<boolean> {
-  return ifOwned(call, requestNamed(request), async ({ requestId }) => {
+  return ifVersion1(call, requestIdParser(request), async ({ requestId }) => {
     const found = await call('version1.offersFor', { requestId });
     addEntries('request offers', found);
     if (found.length === 0) print('No offer yet: waiting for owners.');
@@ -107,7 +107,7 @@ export function listOffersFor(call: Call, request: string, home: string): Promis
 
 /** Runs `request reclaim`. */
 export function reclaim(call: Call, request: string): Promise<boolean> {
-  return ifOwned(call, requestNamed(request), async (named) => printFinal('reclaim', await call('requirement.reclaim', named)));
+  return ifVersion1(call, requestIdParser(request), async (named) => printFinal('reclaim', await call('requirement.reclaim', named)));
 }
 
 /** Runs `offer list`. */
@@ -166,14 +166,14 @@ async function isListedAfter(call: Call, listNewer: () => Promise<void>): Promis
   return version1;
 }
 
-const offerNamed = (text: string) => () => ({ offerId: String(offerIdArgument(text)) });
-const requestNamed = (text: string) => () => ({ requestId: id32(text, 'request') });
+const offerIdParser = (text: string) => () => ({ offerId: String(offerIdArgument(text)) });
+const requestIdParser = (text: string) => () => ({ requestId: id32(text, 'request') });
 
 /**
  * Runs `work` if the trade belongs to version 1, and returns whether it did. `read` parses the trade's id.
  * If the id is invalid and the network has been upgraded, returns false, so the version 2 command handles that id.
  */
-async function ifOwned<Named extends RequestOf<'version1.owns'>>(
+async function ifVersion1<Named extends RequestOf<'version1.owns'>>(
   call: Call,
   read: () => Named,
   work: (named: Named) => Promise<void>,

@@ -50,8 +50,8 @@ export class Tally {
     }
     if (signatures.length < this.#committee.majority(group)) return null;
     const { phase, height, view, blockHash } = vote;
-    const whole = { phase, height, view, blockHash, group, signatures };
-    return remember(this.#groupVotes[group], whole) ? whole : null;
+    const groupVote = { phase, height, view, blockHash, group, signatures };
+    return remember(this.#groupVotes[group], groupVote) ? groupVote : null;
   }
 
   /** Adds a verified group vote. Returns whether it is new. */

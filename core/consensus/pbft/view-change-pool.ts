@@ -4,7 +4,7 @@
  * VIEW-CHANGE, and combines them into the NEW-VIEW message that starts the view (rule V3 in docs/spec/consensus.md).
  */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
-import { type NewView, type ProvenViewChange, summaryOf } from '../view-change.ts';
+import { type NewView, type ProvenViewChange, summarizeViewChanges } from '../view-change.ts';
 
 export class ViewChangePool {
   readonly #committee: Committee;
@@ -62,11 +62,11 @@ export class ViewChangePool {
       const members = byGroup.get(group) ?? [];
       if (members.length < this.#committee.majority(group)) byGroup.set(group, [...members, proven]);
     }
-    const whole = [...byGroup].filter(([group, members]) => members.length === this.#committee.majority(group));
-    if (whole.length < this.#committee.quorum) return null;
-    const proven = whole.slice(0, this.#committee.quorum).flatMap(([, members]) => members);
+    const groupsWithMajority = [...byGroup].filter(([group, members]) => members.length === this.#committee.majority(group));
+    if (groupsWithMajority.length < this.#committee.quorum) return null;
+    const proven = groupsWithMajority.slice(0, this.#committee.quorum).flatMap(([, members]) => members);
     const viewChanges = proven.map(({ viewChange }) => viewChange);
-    const summary = summaryOf(viewChanges);
+    const summary = summarizeViewChanges(viewChanges);
     if (summary === null) return null;
     const highest = proven.filter(({ viewChange }) => viewChange.finalHeight === summary.finalHeight);
     const { lock } = summary;

@@ -24,7 +24,7 @@ import {
   termLeapMax,
   tickMs,
 } from '../limits.ts';
-import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
+import { encodeSigningPrefix, type MemberSignature, type Sign, type Verify } from '../signing.ts';
 
 /**
  * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
@@ -73,7 +73,7 @@ export function termVoteBytes(
   term: number,
   candidate: MemberId,
 ): Uint8Array {
-  return signedIn(committee, termVoteTags[purpose]).uint(group, 2).uint(term, 8).uint(candidate, 2).finish();
+  return encodeSigningPrefix(committee, termVoteTags[purpose]).uint(group, 2).uint(term, 8).uint(candidate, 2).finish();
 }
 
 /** Returns whether `votes` prove that a majority of the group elected `leader` in `term`. */
@@ -593,16 +593,16 @@ export class Raft<Entry> {
     const { bytesOf } = this.#options;
     for (const entry of entries) this.#logBytes += bytesOf(entry);
     this.#log.push(...entries);
-    let spare = 0;
+    let evictedCount = 0;
     for (const entry of this.#log) {
-      const length = this.#log.length - spare;
+      const length = this.#log.length - evictedCount;
       if (length === 1 || (length <= logEntriesMax && this.#logBytes <= logBytesMax)) break;
       this.#logBytes -= bytesOf(entry);
-      spare++;
+      evictedCount++;
     }
-    if (spare === 0) return;
-    this.#base += spare;
-    this.#log = this.#log.slice(spare);
+    if (evictedCount === 0) return;
+    this.#base += evictedCount;
+    this.#log = this.#log.slice(evictedCount);
   }
 
   #signTerm(purpose: 'pre-vote' | 'vote', term: number, candidate: MemberId): Uint8Array {

@@ -38,8 +38,8 @@ export class CatchUp {
   respond(to: MemberId, { finalHeight, view, isEntered }: Extract<Message, { kind: 'poll' }>, now: number): void {
     if (now - (this.#respondedAt.get(to) ?? -responseTicks) < responseTicks) return;
     this.#respondedAt.set(to, now);
-    const own = this.#parts.replica.final.height;
-    if (own > finalHeight) this.serve(to, finalHeight + 1);
+    const ownHeight = this.#parts.replica.final.height;
+    if (ownHeight > finalHeight) this.serve(to, finalHeight + 1);
     const { newView, lock } = this.#parts.replica;
     if (newView !== null && (newView.view > view || (newView.view === view && !isEntered)))
       this.#parts.out.send(to, { kind: 'new-view', newView });
@@ -47,13 +47,13 @@ export class CatchUp {
       for (const proven of this.#parts.replica.viewChanges)
         if (proven.viewChange.newView > view || (proven.viewChange.newView === view && !isEntered))
           this.#parts.out.send(to, { kind: 'view-change', proven });
-    if (own !== finalHeight) return;
+    if (ownHeight !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
-    for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
+    for (const vote of this.#parts.book.votesAt(ownHeight + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
     // A PRE-PREPARE contains a whole block, so send PRE-PREPAREs at most once per poll interval.
     // If this member and the peer are in different views, send only the PRE-PREPAREs of the higher view.
     if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
-    for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
+    for (const prePrepare of this.#parts.prePrepares.at(ownHeight + 1, Math.max(view, this.#parts.replica.view))) {
       if (prePrepare.groupVote === null) continue;
       this.#prePrepareSentAt.set(to, now);
       this.#parts.out.send(to, { kind: 'pre-prepare', prePrepare });
@@ -83,10 +83,10 @@ export class CatchUp {
   onWanted(from: MemberId, { blockHash, height }: Extract<Message, { kind: 'body-wanted' }>, now: number): void {
     const block = this.#parts.replica.body(blockHash);
     if (block !== undefined) {
-      let given = this.#given.get(from);
-      if (given === undefined || now - given.since >= pollMs / tickMs) given = { count: 0, since: now };
-      this.#given.set(from, given);
-      if (given.count++ < wantedBodiesMax) this.#parts.out.send(from, { kind: 'body', block });
+      let sent = this.#given.get(from);
+      if (sent === undefined || now - sent.since >= pollMs / tickMs) sent = { count: 0, since: now };
+      this.#given.set(from, sent);
+      if (sent.count++ < wantedBodiesMax) this.#parts.out.send(from, { kind: 'body', block });
     } else if (height <= this.#parts.replica.final.height) this.serve(from, height);
   }
 

@@ -27,7 +27,7 @@ export class ExpectedEntries {
     const key = keyOf(entry);
     this.#pending.delete(key);
     for (const [other, { entry: pending }] of this.#pending)
-      if (isFinality(pending) && finalHeightBy(entry) >= pending.certificate.height) this.#pending.delete(other);
+      if (isCommitCertificate(pending) && impliedFinalHeight(entry) >= pending.certificate.height) this.#pending.delete(other);
     if (this.#done.has(key)) return false;
     if (this.#done.size >= expectedEntriesMax) for (const first of [...this.#done].slice(0, 1)) this.#done.delete(first);
     this.#done.add(key);
@@ -40,7 +40,7 @@ export class ExpectedEntries {
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
     // Expect only one COMMIT certificate at a time: the one that arrived first.
     // To meet the deadline, the leader must replicate that certificate or any other proof that the certificate's height is final.
-    if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
+    if (isCommitCertificate(entry) && [...this.#pending.values()].some((expected) => isCommitCertificate(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
 
@@ -55,7 +55,7 @@ export class ExpectedEntries {
    * COMMIT certificates are an exception: the leader must replicate them even if this member has already finalized their blocks.
    */
   keep(isRelevant: (entry: LogEntry) => boolean): void {
-    for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
+    for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isCommitCertificate(entry)) this.#pending.delete(key);
   }
 
   /** Returns whether any entry is overdue. `toBroadcast` lists the overdue entries that this member has not yet sent to its group. */
@@ -74,17 +74,17 @@ export class ExpectedEntries {
 
 type CertificateEntry = Extract<LogEntry, { kind: 'certificate' }>;
 
-function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate: { phase: 'commit' } } {
+function isCommitCertificate(entry: LogEntry): entry is CertificateEntry & { certificate: { phase: 'commit' } } {
   return entry.kind === 'certificate' && entry.certificate.phase === 'commit';
 }
 
 /** Returns the highest height that must already be final, given that this entry exists. */
-function finalHeightBy(entry: LogEntry): number {
+function impliedFinalHeight(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':
       return entry.prePrepare.proposal.height - 1;
     case 'certificate':
-      return isFinality(entry) ? entry.certificate.height : entry.certificate.height - 1;
+      return isCommitCertificate(entry) ? entry.certificate.height : entry.certificate.height - 1;
     case 'new-view':
       return entry.newView.finalCertificate?.height ?? 0;
   }

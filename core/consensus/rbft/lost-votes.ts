@@ -130,8 +130,8 @@ export class LostVotes {
     const { final } = replica;
     if (final.height < this.#finalHeight || replica.isEpochOver || this.isWaiting) return;
     const groups = Array.from({ length: committee.groups }, (_, group) => group);
-    const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
-    if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
+    const countReplies = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
+    if (groups.filter((group) => countReplies(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
     // Members that have not replied could be in any view. If too many replies are missing, `view` is infinite, so wait for more replies.
     // A faulty peer can also claim a very high view. If `view` is unexpectedly high, wait for more replies too.

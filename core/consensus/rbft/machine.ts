@@ -435,9 +435,9 @@ export class RbftMachine {
       this.#sendToGroups({ kind: 'group-vote', vote });
       return;
     }
-    const whole = { ...prePrepare, groupVote: vote };
-    this.#prePrepares.add(whole);
-    this.#sendToGroups({ kind: 'pre-prepare', prePrepare: whole });
+    const withGroupVote = { ...prePrepare, groupVote: vote };
+    this.#prePrepares.add(withGroupVote);
+    this.#sendToGroups({ kind: 'pre-prepare', prePrepare: withGroupVote });
   }
 
   #certify(ballot: Ballot): void {

@@ -43,9 +43,9 @@ export class PrePrepareStore {
   /** Drops the entries of final heights and earlier views. */
   settle(finalHeight: number, view: number): void {
     for (const [member, prePrepares] of this.#prePrepares) {
-      const left = prePrepares.filter(({ proposal }) => proposal.height > finalHeight && proposal.view >= view);
-      if (left.length === 0) this.#prePrepares.delete(member);
-      else this.#prePrepares.set(member, left);
+      const remaining = prePrepares.filter(({ proposal }) => proposal.height > finalHeight && proposal.view >= view);
+      if (remaining.length === 0) this.#prePrepares.delete(member);
+      else this.#prePrepares.set(member, remaining);
     }
   }
 }

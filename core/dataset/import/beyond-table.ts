@@ -37,7 +37,7 @@ export function beyondTable(
     ...times,
     ...(sensors === null ? [] : [...sensors.keys, ...new Set([...series.values()].map(({ position }) => position)), sensors.unit]),
   ];
-  const isLeft = (_: unknown, place: number) => kept?.has(place) === false;
+  const isLeft = (_: unknown, index: number) => kept?.has(index) === false;
   const columns = (sensors === null ? recipe.columns.filter(isLeft) : recipe.columns).filter(({ position }) => !used.includes(position));
   const isOneTable = (source.tables?.length ?? 0) > 1 && typeof importOptions.table !== 'string';
   return {

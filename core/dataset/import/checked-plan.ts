@@ -37,11 +37,11 @@ interface Job {
 export async function checkedPlan(source: RowSource, options: ImportOptions, readRows: (plan: Plan) => Promise<Pass>): Promise<Checked> {
   const job = { source, options, read: async (plan: Plan) => ({ plan, pass: await readRows(plan) }) };
   let checked = await job.read(await planWithLaterTimes(source, options));
-  for (const check of [withMarks, withDateOrder, withSeries, withFlags, withLevels]) checked = await check(checked, job);
+  for (const check of [withDecimalMarks, withDateOrder, withSeries, withFlags, withLevels]) checked = await check(checked, job);
   return checked;
 }
 
-async function withMarks({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
+async function withDecimalMarks({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
   const notations = pass.columns.map(({ notation }) => notation);
   // A pass skips the cells of valid times, so take their notation from the sample.
   for (const { column } of plan.time?.parts ?? [])

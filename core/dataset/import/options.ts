@@ -123,7 +123,7 @@ export type ImportOptions = Readonly<z.infer<typeof importOptionsSchema>>;
  * The options that say where the table is in the file and how it is split into cells.
  * If one of these options changes, the table may get different columns.
  */
-export const placeOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
+export const tableLocationOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
 
 /**
  * Options that turn off the splitting by machine and the removal of bad values.

@@ -28,7 +28,7 @@ export function withAcceptedCodes(preset: Preset): Preset {
 export function presetFor(presets: readonly Preset[], header: readonly string[]): Preset | undefined {
   if (header.every((name) => name === '')) return undefined;
   return presets.findLast(
-    (preset) => preset.header.length === header.length && preset.header.every((name, place) => name === header[place]),
+    (preset) => preset.header.length === header.length && preset.header.every((name, index) => name === header[index]),
   );
 }
 
@@ -38,5 +38,5 @@ export function presetFor(presets: readonly Preset[], header: readonly string[])
 export function fitsWider({ header: own, answers, units, columns }: Preset, header: readonly string[]): boolean {
   const { codes: _codes, badUnknowns: _unknowns, missing: _missing, readings: _readings, ...aboutColumns } = answers;
   const usesNumbers = /"(?:\d+|\(column \d+\))"/.test(JSON.stringify([aboutColumns, units, columns]));
-  return own.every((name, place) => (usesNumbers ? header[place] === name : header.includes(name)));
+  return own.every((name, index) => (usesNumbers ? header[index] === name : header.includes(name)));
 }

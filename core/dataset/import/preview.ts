@@ -37,7 +37,7 @@ const COLUMNS_SHOWN = 30;
 export async function previewOf({ recipe, troubles }: Reading): Promise<Preview> {
   const { source, plan } = recipe;
   const data = source.first.filter(({ line, cells }) => line >= plan.layout.dataLine && cells.some((cell) => cell !== ''));
-  const columns = recipe.columns.filter(({ odd }, place) => place < COLUMNS_SHOWN || odd.length > 0).slice(0, 2 * COLUMNS_SHOWN);
+  const columns = recipe.columns.filter(({ odd }, index) => index < COLUMNS_SHOWN || odd.length > 0).slice(0, 2 * COLUMNS_SHOWN);
   const time = plan.time === null ? null : new TimeReader(plan.time, plan.mark);
   const gaps = new Gaps(plan);
   const shown = ({ line, cells }: Row): PreviewRow => {
@@ -56,7 +56,7 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
     if (!troubles.includes(line) || found.has(line)) return;
     const row = shown({ cells, line });
     // If several files are joined, the same line number occurs in each of them. So check that this row really has the problem.
-    if (row.cells.some(({ text, kind }, place) => kind === 'odd' || columns[place]?.odd.some((word) => word.text === text)))
+    if (row.cells.some(({ text, kind }, index) => kind === 'odd' || columns[index]?.odd.some((word) => word.text === text)))
       found.set(line, row);
   };
   for (const { cells, line } of data) inspect(cells, line);

@@ -13,7 +13,7 @@ import type { ImportOptions } from './options.ts';
 import type { NamedSource, Plan, RowSource } from './plan.ts';
 import { readTable } from './reading.ts';
 import type { Reading } from './recipe.ts';
-import { joinedNames, joinedRows, named, ownPlan } from './rows/joined-rows.ts';
+import { joinedNames, joinedRows, ownPlan, withFileNameInErrors } from './rows/joined-rows.ts';
 import { withOverlaps } from './rows/overlaps.ts';
 import { planOf } from './rows/rows.ts';
 import type { WithScratch } from './rows/scratch.ts';
@@ -33,7 +33,10 @@ export async function readFiles(
   // Plan each file inside this loop, so that the work can be cancelled between two files.
   const plans: Plan[] = [];
   for (const { name, source } of files) {
-    const part = { name, source: await named(name, async () => chosenTables(source, await tablesIn(source), importOptions)) };
+    const part = {
+      name,
+      source: await withFileNameInErrors(name, async () => chosenTables(source, await tablesIn(source), importOptions)),
+    };
     parts.push(part);
     plans.push(ownPlan(part, importOptions));
   }
@@ -86,8 +89,8 @@ async function withSides(reading: Reading, importOptions: ImportOptions, withScr
   const again = await readTable(sideBySideRows(source, sides, importOptions), importOptions, withScratch);
   if (!again.recipe.source.isUnfolded) return { ...again, header: reading.header };
   const axes = new Set(sides.pieces.flatMap(({ time }) => time.parts.map(({ column }) => column)));
-  const columns = reading.columns.map((column, place) =>
-    axes.has(recipes[place]?.position ?? -1) ? { ...column, kind: 'time' as const, min: null, max: null, sum: null } : column,
+  const columns = reading.columns.map((column, index) =>
+    axes.has(recipes[index]?.position ?? -1) ? { ...column, kind: 'time' as const, min: null, max: null, sum: null } : column,
   );
   return { ...again, rows: reading.rows, header: reading.header, columns };
 }
@@ -100,7 +103,7 @@ async function eachWithSides(parts: readonly NamedSource[], importOptions: Impor
   const arranged: NamedSource[] = [];
   let isNeeded = importOptions.sideBySide !== undefined;
   for (const { name, source } of parts) {
-    const sides = await named(name, async () => sidesOf(planOf(source, importOptions)));
+    const sides = await withFileNameInErrors(name, async () => sidesOf(planOf(source, importOptions)));
     if (sides === null) return parts;
     isNeeded ||= await timesDiffer(source, sides);
     arranged.push({ name, source: sideBySideRows(source, sides, importOptions) });

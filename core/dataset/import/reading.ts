@@ -183,9 +183,9 @@ function sensorCollector(
   const sensorsIn = sensorFinder(columns);
   return (cells, line, time) => {
     const keys = sensorsIn(cells);
-    for (let place = 0; place < keys.length; place++) {
-      const key = keys[place] as string;
-      const position = positions[place] as number;
+    for (let index = 0; index < keys.length; index++) {
+      const key = keys[index] as string;
+      const position = positions[index] as number;
       let sensor = series.get(key);
       if (sensor === undefined) {
         if (series.size >= SERIES_MAX) continue;
@@ -214,7 +214,7 @@ async function compareUnsorted(source: RowSource, plan: Plan, { times, series }:
   const sensorsIn = plan.series && sensorFinder(plan.series);
   const values = plan.series?.values;
   await eachFileRow(source, plan, (cells, _line, time) => {
-    const sensors = sensorsIn?.(cells).filter((_, place) => values === undefined || cells[values[place] as number]);
+    const sensors = sensorsIn?.(cells).filter((_, index) => values === undefined || cells[values[index] as number]);
     if (time !== null) sorter.add(sensors?.flatMap((key) => keys.get(key) ?? []) ?? none, time);
   });
   await sorter.drain((sensors, time) => {
@@ -261,7 +261,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
   const recorded = settleUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : numbered, importOptions, decisions, questions);
-  const series = sensors.map((sensor, place) => ({ ...sensor, recipe: recorded[place] as ColumnRecipe }));
+  const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
   // The file's own columns are not recorded if its sensors are, so their units need no report.
   const kept = series.length > 0 ? settleUnits(numbered, {}, [], []) : recorded;
   decisions.push(...recorded.flatMap(conversionNotes));

@@ -36,10 +36,10 @@ export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
  */
 export function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
   let reading = 0;
-  for (let place = 0; place < held.length; ) {
-    const { fromNs: startNs, value } = held[place] as Held;
+  for (let heldIndex = 0; heldIndex < held.length; ) {
+    const { fromNs: startNs, value } = held[heldIndex] as Held;
     let toNs = startNs;
-    for (let next = held[place]; next?.fromNs === toNs && isSameValue(next.value, value); next = held[++place]) toNs = next.toNs;
+    for (let next = held[heldIndex]; next?.fromNs === toNs && isSameValue(next.value, value); next = held[++heldIndex]) toNs = next.toNs;
     let fromNs: bigint | null = startNs;
     for (; reading < timesNs.length && (timesNs[reading] as bigint) < toNs; reading++) {
       const timeNs = timesNs[reading] as bigint;

@@ -11,7 +11,7 @@ const sumOf = (gaps: Float64Array) => gaps.reduce((sum, gap) => sum + gap, 0);
 
 /** Returns the usual time between two readings, to three digits. Returns null for too few readings, and for irregular ones. */
 export function steadyInterval(timesMs: Float64Array): number | null {
-  const gaps = timesMs.subarray(1).map((time, place) => time - (timesMs[place] as number));
+  const gaps = timesMs.subarray(1).map((time, index) => time - (timesMs[index] as number));
   gaps.sort();
   const median = gaps[(gaps.length - 1) >> 1] ?? 0;
   const regular = gaps.filter((gap) => Math.abs(gap - median) < JITTER * median);

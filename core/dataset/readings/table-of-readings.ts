@@ -170,7 +170,7 @@ function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
   const distinct = Float64Array.from(new Set(sizes)).sort();
   const sizeMax = distinct.findLast((size) => size < Infinity && makesColumn(column, size)) ?? -1;
   if (sizeMax === distinct.at(-1)) return samples;
-  const isKept = (_: unknown, place: number) => (sizes[place] as number) <= sizeMax;
+  const isKept = (_: unknown, index: number) => (sizes[index] as number) <= sizeMax;
   return { timesNs: timesNs.filter(isKept), values: values.filter(isKept), ...(weights && { weights: weights.filter(isKept) }) };
 }
 
@@ -186,15 +186,15 @@ function makesColumn(column: SeriesColumn, value: number): boolean {
 }
 
 function grouped(timesNs: BigInt64Array, { every, fromMs }: RowRule): Grouped {
-  if (every === null) return { timesNs, ends: Array.from(timesNs, (_, place) => place + 1) };
+  if (every === null) return { timesNs, ends: Array.from(timesNs, (_, index) => index + 1) };
   const origin = BigInt(fromMs) * NS_PER_MS;
   const step = BigInt(every.ms) * NS_PER_MS;
   const starts: bigint[] = [];
   const ends: number[] = [];
-  for (const [place, time] of timesNs.entries()) {
+  for (const [index, time] of timesNs.entries()) {
     const start = origin + floorDivide(time - origin, step) * step;
     if (start !== starts.at(-1)) starts.push(start);
-    ends[starts.length - 1] = place + 1;
+    ends[starts.length - 1] = index + 1;
   }
   return { timesNs: BigInt64Array.from(starts), ends };
 }
@@ -207,7 +207,7 @@ export function allTimes(groups: readonly Pick<Grouped, 'timesNs'>[]): BigInt64A
     all.set(timesNs, filled);
     filled += timesNs.length;
   }
-  return all.sort().filter((time, place) => time !== all[place - 1]);
+  return all.sort().filter((time, index) => time !== all[index - 1]);
 }
 
 function rowsOf(timesNs: BigInt64Array, all: BigInt64Array): number[] {
@@ -254,7 +254,7 @@ function numbersOf(
     const taken = scaled.slice(take === 'last' ? end - 1 : (ends[group - 1] ?? 0), end);
     const heldNs = take === 'mean' ? weights.slice(end - taken.length, end) : [];
     const bottom = heldNs.reduce((sum, weight) => sum + weight, 0n);
-    if (bottom > 0n) return { top: taken.reduce((sum, value, place) => sum + value * (heldNs[place] as bigint), 0n), bottom };
+    if (bottom > 0n) return { top: taken.reduce((sum, value, index) => sum + value * (heldNs[index] as bigint), 0n), bottom };
     if (take === 'mean') return { top: taken.reduce((sum, value) => sum + value), bottom: BigInt(taken.length) };
     return { top: taken.reduce((kept, value) => (take === 'min' ? lesser : greater)(kept, value)), bottom: 1n };
   });

@@ -10,7 +10,7 @@ import type { ChangeSink } from './machine-readings.ts';
 import { type HoldSink, isSameValue, NS_PER_MS, type ReadingValue, type SeriesName } from './readings.ts';
 
 /** No value holds between two heartbeats that are further apart than this, because the computer has slept or its clock has jumped. */
-export const PROOF_GAP_MS_MAX = 90_000;
+export const HEARTBEAT_GAP_MS_MAX = 90_000;
 const MINUTE_NS = 60_000n * NS_PER_MS;
 /** If a change comes more than this long after the end of the recorded range, the machine's clock has jumped. */
 const STEP_NS_MAX = 10n * MINUTE_NS;
@@ -67,7 +67,7 @@ export class ValueHolder {
   aliveAt(sink: HoldSink, ms: number): void {
     const nowNs = nsOf(ms);
     const beforeNs = this.#provedNs;
-    const isUnbroken = beforeNs !== null && nowNs >= beforeNs && nowNs - beforeNs <= nsOf(PROOF_GAP_MS_MAX);
+    const isUnbroken = beforeNs !== null && nowNs >= beforeNs && nowNs - beforeNs <= nsOf(HEARTBEAT_GAP_MS_MAX);
     for (const hold of this.#holds.values()) {
       const untilNs = nowNs - hold.lagNs;
       if (hold.written !== null && isUnbroken) {
@@ -99,12 +99,12 @@ export class ValueHolder {
   }
 
   #change(sink: HoldSink, before: Hold | undefined, series: SeriesName, changedNs: bigint, value: ReadingValue): void {
-    const provedNs = this.#provedNs;
+    const heartbeatNs = this.#provedNs;
     const written = { fromNs: changedNs, toNs: changedNs };
     if (before === undefined) {
       // A sensor's first value may be old, and nothing shows that it held before it arrived.
       // Such a value holds only from the next heartbeat.
-      const isFresh = provedNs !== null && changedNs >= provedNs && !this.#lost.has(series.name);
+      const isFresh = heartbeatNs !== null && changedNs >= heartbeatNs && !this.#lost.has(series.name);
       this.#holds.set(series.name, { series, value, changedNs, lagNs: 0n, written: isFresh ? written : null });
     } else if (changedNs < before.changedNs) {
       // The change arrived out of order, so it is unknown which of the two values is current.
@@ -112,7 +112,7 @@ export class ValueHolder {
     } else if (changedNs > before.changedNs || !isSameValue(value, before.value)) {
       if (before.written !== null && changedNs - before.written.toNs <= STEP_NS_MAX) extend(sink, before, changedNs);
       this.#end(sink, before, changedNs);
-      this.#holds.set(series.name, { series, value, changedNs, lagNs: greater(0n, (provedNs ?? 0n) - changedNs), written });
+      this.#holds.set(series.name, { series, value, changedNs, lagNs: greater(0n, (heartbeatNs ?? 0n) - changedNs), written });
     }
   }
 

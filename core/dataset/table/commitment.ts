@@ -125,16 +125,16 @@ async function commitColumn(
   watch: CommitWatch,
 ): Promise<ColumnCommitment> {
   const column = table.columns[position] as Column;
-  const place = new Encoder().uint(position, 2).finish();
+  const encodedPosition = new Encoder().uint(position, 2).finish();
   const described = describe(column);
-  const salt = prf(seed, 'vouchsafe:leaf:2', place);
-  const sealed = (facts: readonly bigint[], content: bigint) => {
+  const salt = prf(seed, 'vouchsafe:leaf:2', encodedPosition);
+  const withLeafHash = (facts: readonly bigint[], content: bigint) => {
     const opened = { description: described, facts, content, salt };
     return { ...opened, leaf: leafHash(opened, hash) };
   };
   if (column.kind === 'text') {
     const { facts, content } = await textFacts(table.texts(position), table.rows);
-    return { ...sealed(facts, content), summary: null, segments: [] };
+    return { ...withLeafHash(facts, content), summary: null, segments: [] };
   }
   const read = () => table.integers(position);
   const cells = await (column.kind === 'number' ? numberCells(read, table.rows) : timeCells(read, table.rows));
@@ -154,9 +154,9 @@ async function commitColumn(
     least: cells.least,
     spread: BigInt(cells.spread),
     sum: cells.sum,
-    salt: prf(seed, 'vouchsafe:summary:2', place),
+    salt: prf(seed, 'vouchsafe:summary:2', encodedPosition),
   };
-  return { ...sealed(facts, summaryHash(summary, hash)), summary, segments };
+  return { ...withLeafHash(facts, summaryHash(summary, hash)), summary, segments };
 }
 
 /** Returns a column's description, which becomes public when the owner offers the column. @throws MalformedTable */
@@ -248,7 +248,7 @@ export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, 
 }
 
 /** Returns the Merkle path from a column to the root. */
-export function wayOf(levels: readonly (readonly bigint[])[], position: number): readonly (readonly bigint[])[] {
+export function merklePath(levels: readonly (readonly bigint[])[], position: number): readonly (readonly bigint[])[] {
   assert(position < (levels[0]?.length ?? 0), 'the column must exist');
   return levels.slice(0, -1).map((level, step) => {
     const first = Math.floor(position / 16 ** (step + 1)) * 16;

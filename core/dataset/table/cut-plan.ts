@@ -93,8 +93,8 @@ export async function countBlankRows(table: BlockTable, plan: CutPlan): Promise<
 async function withoutBlankEnds(table: BlockTable, readings: CutPlan['readings'], rows: Rows): Promise<Rows> {
   const find = async (blocks: ReturnType<typeof blocksWithin>, search: 'indexOf' | 'lastIndexOf') => {
     for (const { block, begin, end } of blocks) {
-      const place = (await blankRowsIn(table, readings, block)).subarray(begin, end)[search](0);
-      if (place >= 0) return block * BLOCK_ROWS + begin + place;
+      const offset = (await blankRowsIn(table, readings, block)).subarray(begin, end)[search](0);
+      if (offset >= 0) return block * BLOCK_ROWS + begin + offset;
     }
     throw emptyPart(say`The dataset has no row in this time range.`, say`Choose another time range, or other columns.`);
   };
@@ -256,8 +256,8 @@ async function firstRowWhere(table: BlockTable, position: number, test: (time: b
 /** Lists the blocks that hold the planned rows, each with the range of these rows in the block. */
 export function blocksWithin({ firstRow, endRow }: Omit<Rows, 'period'>): { block: number; begin: number; end: number }[] {
   const first = Math.floor(firstRow / BLOCK_ROWS);
-  return Array.from({ length: blockCount(endRow) - first }, (_, place) => {
-    const block = first + place;
+  return Array.from({ length: blockCount(endRow) - first }, (_, offset) => {
+    const block = first + offset;
     return { block, begin: Math.max(0, firstRow - block * BLOCK_ROWS), end: Math.min(BLOCK_ROWS, endRow - block * BLOCK_ROWS) };
   });
 }

@@ -147,10 +147,10 @@ class Output {
 
   pushAll(cells: Cells): void {
     for (let done = 0; done < cells.length; ) {
-      const place = this.rows % BLOCK_ROWS;
-      const count = Math.min(cells.length - done, BLOCK_ROWS - place);
-      if (cells instanceof BigInt64Array) (this.#open as BigInt64Array).set(cells.subarray(done, done + count), place);
-      else for (let row = 0; row < count; row++) this.#open[place + row] = cells[done + row] as string;
+      const offset = this.rows % BLOCK_ROWS;
+      const count = Math.min(cells.length - done, BLOCK_ROWS - offset);
+      if (cells instanceof BigInt64Array) (this.#open as BigInt64Array).set(cells.subarray(done, done + count), offset);
+      else for (let row = 0; row < count; row++) this.#open[offset + row] = cells[done + row] as string;
       done += count;
       this.rows += count;
       this.#passIfFull();

@@ -41,7 +41,7 @@ const REMEMBERED_TEXTS_MAX = 1 << 16;
 const REMEMBERED_LENGTH_MAX = 1 << 8;
 
 /** Returns a fact's index, or undefined if this column kind has no such fact. */
-export function placeOfFact(kind: ColumnKind, name: string): number | undefined {
+export function indexOfFact(kind: ColumnKind, name: string): number | undefined {
   return Object.hasOwn(names[kind], name) ? (names[kind] as Record<string, number>)[name] : undefined;
 }
 
@@ -54,10 +54,10 @@ export function numberFacts({ cells, values: n, least, spread, sum }: Cells, row
   const facts = countFacts(n, rows);
   const one = Math.floor((n - 1) / 100);
   const five = Math.floor((n - 1) / 20);
-  const places = [one, five, Math.floor((n - 1) / 2), Math.floor(n / 2), n - 1 - five, n - 1 - one];
+  const ranks = [one, five, Math.floor((n - 1) / 2), Math.floor(n / 2), n - 1 - five, n - 1 - one];
   facts[6] = least;
   facts[7] = least + BigInt(spread);
-  for (const [index, distance] of distancesAt(cells, places).entries()) facts[8 + index] = least + BigInt(distance);
+  for (const [index, distance] of distancesAt(cells, ranks).entries()) facts[8 + index] = least + BigInt(distance);
   facts[14] = least + floorDivide(sum, BigInt(n));
   facts[15] = least + ceilDivide(sum, BigInt(n));
   return facts;

@@ -65,7 +65,7 @@ class Range {
   }
 }
 
-export function removedWords({ title, count, example }: RemovedReadings): Sentence {
+export function describeRemovedReadings({ title, count, example }: RemovedReadings): Sentence {
   return example === null
     ? say`Readings in "${title}" that an earlier import removed because of a status: ${count}.`
     : say`Readings in "${title}" that an earlier import removed because of a status: ${count}. One of them is ${example}.`;

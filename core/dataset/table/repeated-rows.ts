@@ -21,11 +21,11 @@ export async function repeatsRows(table: Table, earlier: Table): Promise<boolean
 /** Returns a view of a table that has only the times and one column. */
 function onlyColumn(table: Table, title: string): Table {
   const kept = [...table.columns.entries()].filter(([, column]) => column.kind === 'time' || column.title === title);
-  const positionOf = (place: number) => kept[place]?.[0] as number;
+  const positionOf = (index: number) => kept[index]?.[0] as number;
   return {
     rows: table.rows,
     columns: kept.map(([, column]) => column),
-    integers: (place) => table.integers(positionOf(place)),
-    texts: (place) => table.texts(positionOf(place)),
+    integers: (index) => table.integers(positionOf(index)),
+    texts: (index) => table.texts(positionOf(index)),
   };
 }

@@ -77,9 +77,9 @@ export function readDaysOff(typed: string): Typed<WorkingHours['daysOff']> {
 export function shiftsText(shifts: readonly Shift[], language = 'en'): string {
   const names = language === 'de' ? germanDays.map((day) => day.slice(0, 2)) : weekdays;
   const daysText = (days: readonly Weekday[]) => {
-    const places = weekdays.flatMap((day, place) => (days.includes(day) ? place : []));
-    const named = places.map((place) => names[place]);
-    const isRange = places.length > 2 && Math.max(...places) - Math.min(...places) < places.length;
+    const indexes = weekdays.flatMap((day, index) => (days.includes(day) ? index : []));
+    const named = indexes.map((index) => names[index]);
+    const isRange = indexes.length > 2 && Math.max(...indexes) - Math.min(...indexes) < indexes.length;
     return isRange ? `${named[0]}-${named.at(-1)}` : named.join(',');
   };
   return shifts.map(({ days, from, to }) => `${daysText(days)} ${from}-${to}`).join('; ');

@@ -81,7 +81,7 @@ function timeAt(atMs: number, written: string): Typed<TypedTime> {
 /** Reads a date without a time. The value has the form `2024-03-31`. */
 function readDay(text: string): Typed<string> {
   const [, first = '', rest = ''] = /^([a-z]+),? (.*)$/i.exec(text) ?? [];
-  const weekday = placeIn(weekdays, first);
+  const weekday = indexOfName(weekdays, first);
   const meant = [...new Set(daysMeant(weekday < 0 ? text : rest))];
   const [day, ...others] = meant.filter(exists);
   if (meant.length === 0) return refusal('invalid');
@@ -94,7 +94,7 @@ function readDay(text: string): Typed<string> {
 function daysMeant(text: string): string[] {
   const iso = (year: string, month: string | number, day: string) => `${year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')}`;
   const [a = '', b = '', c = ''] = text.split(/[-/., ]+/);
-  const named = (month: string, day: string) => (placeIn(months, month) < 0 ? [] : [iso(c, placeIn(months, month) + 1, day)]);
+  const named = (month: string, day: string) => (indexOfName(months, month) < 0 ? [] : [iso(c, indexOfName(months, month) + 1, day)]);
   if (/^\d{4}([-/.])\d\d?\1\d\d?$/.test(text)) return [iso(a, b, c)];
   // With dots, the day comes first if such a day exists. The import reads files in the same way.
   if (/^\d\d?\.\d\d?\.\d{4}$/.test(text) && exists(iso(c, b, a))) return [iso(c, b, a)];
@@ -106,7 +106,7 @@ function daysMeant(text: string): string[] {
 }
 
 /** Finds an English name by at least its first three letters. Returns -1 if there is none. */
-function placeIn(names: readonly string[], word: string): number {
+function indexOfName(names: readonly string[], word: string): number {
   return word.length < 3 ? -1 : names.findIndex((name) => name.startsWith(word.toLowerCase()));
 }
 

@@ -9,7 +9,7 @@ import { refusal, type Typed, tidied } from './typed.ts';
  * The three-letter names that are accepted, because they have only one meaning.
  * The runtime knows more, but it takes BST for Dhaka, AST for Alaska and ART for Cairo.
  */
-const sure = /^(?:UTC|UCT|GMT|JST|HST|EAT|CAT|AET|PRC|ROC|ROK)$/i;
+const unambiguousNames = /^(?:UTC|UCT|GMT|JST|HST|EAT|CAT|AET|PRC|ROC|ROK)$/i;
 
 /** What people mean by an abbreviation. It may stand for a region with its summer time, or for one offset all year. */
 const abbreviations: readonly (readonly [RegExp, ...string[]])[] = [
@@ -58,7 +58,7 @@ export function readZone(typed: string): Typed<Zone> {
     );
   }
   const known = new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone;
-  if (/^[a-z]{3}$/i.test(text) && !sure.test(text)) return refusal('ambiguous', [known]);
+  if (/^[a-z]{3}$/i.test(text) && !unambiguousNames.test(text)) return refusal('ambiguous', [known]);
   return { ok: true, value: known.toLowerCase() === text.toLowerCase() ? (Zone.named(known) as Zone) : zone };
 }
 

@@ -16,9 +16,9 @@ const possible = [
 
 /** Returns whether a column's title says that the column holds differences. */
 export function differenceIn(title: string): 'yes' | 'perhaps' | 'no' {
-  const words = title.replaceAll(/(?<=\p{Ll})(?=\p{Lu})|_/gu, ' ');
+  const spacedTitle = title.replaceAll(/(?<=\p{Ll})(?=\p{Lu})|_/gu, ' ');
   // In `DT 101` and `Std Temp`, the letters are more likely a tag or the word "standard".
-  const isTag = /(?<!\p{L})DT[ -]?\d|^std /iu.test(words) && !/dev/i.test(words);
-  if (certain.some((pattern) => pattern.test(words))) return isTag ? 'perhaps' : 'yes';
-  return possible.some((pattern) => pattern.test(words)) ? 'perhaps' : 'no';
+  const isTag = /(?<!\p{L})DT[ -]?\d|^std /iu.test(spacedTitle) && !/dev/i.test(spacedTitle);
+  if (certain.some((pattern) => pattern.test(spacedTitle))) return isTag ? 'perhaps' : 'yes';
+  return possible.some((pattern) => pattern.test(spacedTitle)) ? 'perhaps' : 'no';
 }

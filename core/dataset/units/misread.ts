@@ -39,7 +39,7 @@ function isMisread(recorded: string, spelling: string, title: string): boolean {
   return isConverted(recorded) || ![spelling, right].map(unitForPeople).includes(unitForPeople(recorded));
 }
 
-export function misreadWords({ title, recorded, inFile }: MisreadUnit): Sentence {
+export function describeMisreadUnit({ title, recorded, inFile }: MisreadUnit): Sentence {
   const ofZone = recorded === ZONE ? zoneNote(inFile) : null;
   if (ofZone !== null) return ofZone;
   const { meanings } = readUnit(withoutFraction(inFile).unit, title);

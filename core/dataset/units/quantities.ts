@@ -10,10 +10,10 @@ import { isUnit, readUnit } from './spelling.ts';
  * Returns a test for the names of one quantity.
  * It matches a symbol with an optional subscript, such as `I`, `U1`, `Ecell` or `P_out`, or a name that contains `namePattern`.
  */
-function quantity(symbols: string, words: string): (name: string) => boolean {
+function quantity(symbols: string, namePattern: string): (name: string) => boolean {
   const subscript = '[ _]\\w+|[\\dA-Z]{1,3}|[a-z]|rms|[ad]c|bat+|cell|[wc]e|in|out|load|m(?:ax|in)|avg|eff|tot|amb|set|oc|sc';
   const symbol = new RegExp(`^[<|Δd]?[${symbols}](?:${subscript})?[>|]?$`);
-  const word = new RegExp(words, 'i');
+  const word = new RegExp(namePattern, 'i');
   return (name) => symbol.test(name) || word.test(name);
 }
 

@@ -62,8 +62,8 @@ export function isSameUnit(left: string, right: string): boolean {
 /** Returns a spelling for people that {@link readUnit} reads as `code`, such as `gram` for `g`. */
 export function sureSpelling(code: string, title = ''): string {
   const usual = unitForPeople(code);
-  const inWords = code.replaceAll(/[^./]+/g, (part) => (readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part)));
-  const spellings = [usual, nameOfCode(code) ?? usual, inWords, inWords.replace(/\/m$/, '/metre'), usual + NO_DIFFERENCE];
+  const localize = code.replaceAll(/[^./]+/g, (part) => (readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part)));
+  const spellings = [usual, nameOfCode(code) ?? usual, localize, localize.replace(/\/m$/, '/metre'), usual + NO_DIFFERENCE];
   return spellings.find((spelling) => isSameUnit(readUnit(spelling, title).recorded, code)) ?? code;
 }
 
@@ -88,7 +88,7 @@ function meaningsOf(spelling: string, title: string): readonly string[] {
   if (text === 'Δ[degF]') return ['[degR]'];
   const doubt = doubtfulUnits.get(text) ?? doubtfulUnits.get(text.toLowerCase());
   const name = codesInBrackets.has(text) ? text : names.get(text.toLowerCase());
-  const meanings = doubt !== undefined ? settled(doubt, title) : name !== undefined ? [name] : productMeanings(text, title);
+  const meanings = doubt !== undefined ? resolveByTitle(doubt, title) : name !== undefined ? [name] : productMeanings(text, title);
   const difference = differenceIn(title);
   return meanings.flatMap((code) => {
     const asDifference = differenceOf.get(code);
@@ -114,7 +114,7 @@ function normalized(spelling: string): string {
     .replace(/(?:[°º˚]|(?<![a-z[])deg(?:rees?)?[._]?) ?(?:k|kelvin)(?![a-z])/i, 'K');
 }
 
-function settled({ usual, hints = [] }: Doubt, title: string): readonly string[] {
+function resolveByTitle({ usual, hints = [] }: Doubt, title: string): readonly string[] {
   const [, ...meanings] = hints.find(([pattern]) => pattern.test(title)) ?? [null, ...usual];
   return meanings;
 }
@@ -155,7 +155,7 @@ function productMeanings(text: string, title: string): readonly string[] {
   // People read `J/kg.K` as J/(kg.K). UCUM reads it from left to right, as (J/kg).K.
   if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
   const literal = factors
-    .map((factor, place) => ({ ...factor, divides: factor.sign === '/', place }))
+    .map((factor, index) => ({ ...factor, divides: factor.sign === '/', place: index }))
     .toSorted((left, right) => Number(left.divides) - Number(right.divides));
   const reordered = literal.map(({ place }) => meanings[place] as readonly string[]);
   return [...asDivisors, ...combined(literal, reordered)];
@@ -163,11 +163,11 @@ function productMeanings(text: string, title: string): readonly string[] {
 
 function combined(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
   let codes = [''];
-  for (const [place, { divides }] of factors.entries()) {
-    const sign = divides ? '/' : place === 0 ? '' : '.';
+  for (const [index, { divides }] of factors.entries()) {
+    const sign = divides ? '/' : index === 0 ? '' : '.';
     // UCUM reads from left to right, so `g/kWh` must become `g/kW/h`.
     const written = (code: string) => (divides ? code.replaceAll(/[./]/g, (each) => (each === '.' ? '/' : '.')) : code);
-    codes = codes.flatMap((before) => (meanings[place] ?? []).map((code) => before + sign + written(code)));
+    codes = codes.flatMap((before) => (meanings[index] ?? []).map((code) => before + sign + written(code)));
   }
   return codes;
 }
@@ -199,7 +199,7 @@ function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: b
 function nameMeanings(name: string, title: string, isDivisor: boolean, ignoresCase: boolean): readonly string[] {
   if (isDivisor && /^[HSDa]$/.test(name)) return [name.toLowerCase()];
   const doubt = doubtfulFactors.get(name);
-  if (doubt !== undefined) return settled(doubt, title);
+  if (doubt !== undefined) return resolveByTitle(doubt, title);
   // Only the UCUM codes have brackets, so nobody can mean something else by them.
   if (codesInBrackets.has(name) || (name.includes('[') && isConverted(name))) return [name];
   const code = symbols.get(name) ?? names.get(name.toLowerCase().replace('_', ' '));
@@ -211,5 +211,5 @@ function nameMeanings(name: string, title: string, isDivisor: boolean, ignoresCa
   // Milli and mega differ by 10^9, so the case of this prefix is never corrected without a question.
   if (alike.every((symbol) => /^m/i.test(symbol) && symbols.has(symbol.slice(1)) && symbol[0] !== name[0])) return [];
   const codes = alike.map((symbol) => symbols.get(symbol) as string);
-  return codes.filter((each, place) => codes.findIndex((other) => isSameUnit(each, other)) === place);
+  return codes.filter((each, index) => codes.findIndex((other) => isSameUnit(each, other)) === index);
 }

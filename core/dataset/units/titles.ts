@@ -70,7 +70,7 @@ function find(name: string): Found | null {
   // In `Noise dB (A)` and `Line bar (g)`, the brackets belong to the unit before them.
   if (ending?.[0].endsWith(')')) return cut(ending);
   const brackets = [...name.matchAll(/[[(（]((?:[^[\]()（）]|\([^()]{1,12}\)|\[[^[\]]{1,12}\]){1,24})[\])）]/gu)];
-  const bracketed = brackets.findLast((match, place) => isUnitInBrackets(name, match, brackets[place - 1]?.[1] ?? ''));
+  const bracketed = brackets.findLast((match, position) => isUnitInBrackets(name, match, brackets[position - 1]?.[1] ?? ''));
   if (bracketed !== undefined) return cut(bracketed);
   // `Usage (Real energy in kilowatt-hours)`
   const described = /\((?:[^()]{1,40} )?in ([^()]{1,20})\)$/u.exec(name);

@@ -3,7 +3,7 @@
  * A code is UCUM (Unified Code for Units of Measure). A unit that UCUM cannot tell from another, such as kVA, keeps its usual spelling.
  */
 
-const words = (text: string) => text.split(' ');
+const splitAtSpaces = (text: string) => text.split(' ');
 
 /** Symbols with the prefixes that occur in measurements. `-` stands for the symbol without a prefix. */
 const prefixed: Readonly<Record<string, string>> = {
@@ -52,14 +52,14 @@ const codesOfSymbols: Readonly<Record<string, string>> = { Wh: 'W.h', Ah: 'A.h',
 /** Maps each symbol to its code. The letter case of a symbol matters. */
 export const symbols: ReadonlyMap<string, string> = new Map([
   ...Object.entries(prefixed).flatMap(([symbol, prefixes]) =>
-    words(prefixes)
+    splitAtSpaces(prefixes)
       .map((prefix) => prefix.replace('-', ''))
       .map((prefix) => [prefix + symbol, prefix + (codesOfSymbols[symbol] ?? symbol)] as const),
   ),
-  ...words('t ha har min h d wk atm % deg lm cd Cel dB dBm dBA dBC NTU FNU PSU octants arb EUR USD GBP CHF € $ £').map(
+  ...splitAtSpaces('t ha har min h d wk atm % deg lm cd Cel dB dBm dBA dBC NTU FNU PSU octants arb EUR USD GBP CHF € $ £').map(
     (symbol) => [symbol, symbol] as const,
   ),
-  ...words('Wp kWp MWp barg mbarg psig kPag MPag Nm3 Sm3').map((symbol) => [symbol, symbol] as const),
+  ...splitAtSpaces('Wp kWp MWp barg mbarg psig kPag MPag Nm3 Sm3').map((symbol) => [symbol, symbol] as const),
 ]);
 
 /**
@@ -176,12 +176,12 @@ const spaced = (name: string) => name.replaceAll('_', ' ');
 
 /** Maps each name, in lower case, to its code. */
 export const names: ReadonlyMap<string, string> = new Map(
-  Object.entries(named).flatMap(([code, spellings]) => words(spellings).map((name) => [spaced(name), code] as const)),
+  Object.entries(named).flatMap(([code, spellings]) => splitAtSpaces(spellings).map((name) => [spaced(name), code] as const)),
 );
 
 /** Returns the first name of a code, or undefined if the code has no name. */
 export function nameOfCode(code: string): string | undefined {
-  return Object.hasOwn(named, code) ? spaced(words(named[code] as string)[0] as string) : undefined;
+  return Object.hasOwn(named, code) ? spaced(splitAtSpaces(named[code] as string)[0] as string) : undefined;
 }
 
 /** The possible meanings of an ambiguous spelling. */
@@ -388,6 +388,6 @@ export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt
   ['F', { usual: ['[degF]', 'F'] }],
   ['in', sure('[in_i]')],
   ['°', sure('deg')],
-  ...words('gal Gal GAL gallon gallons Gallons').map((spelling) => [spelling, gallons] as const),
-  ...words('ton tons Ton Tons TON TONS').map((spelling) => [spelling, tons] as const),
+  ...splitAtSpaces('gal Gal GAL gallon gallons Gallons').map((spelling) => [spelling, gallons] as const),
+  ...splitAtSpaces('ton tons Ton Tons TON TONS').map((spelling) => [spelling, tons] as const),
 ]);

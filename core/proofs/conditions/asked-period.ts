@@ -4,7 +4,7 @@
  */
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { millisecondsOf } from '../../dataset/table/cut-plan.ts';
-import { placeOfFact } from '../../dataset/table/facts.ts';
+import { indexOfFact } from '../../dataset/table/facts.ts';
 import { timeOfBound } from './encoding.ts';
 import type { KnownColumn } from './trial.ts';
 import type { Requirement } from './words.ts';
@@ -26,7 +26,7 @@ export function askedPeriod({ slots }: Requirement): AskedPeriod {
 export function crossesPeriod(columns: readonly KnownColumn[], { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod): boolean {
   const time = columns.find(({ kind }) => kind === 'time');
   if (time === undefined || (fromMs === -Infinity && latestMs === Infinity)) return false;
-  const fact = (name: string) => time.facts[placeOfFact('time', name) as number] as bigint;
+  const fact = (name: string) => time.facts[indexOfFact('time', name) as number] as bigint;
   const firstMs = millisecondsOf(fact('earliest'), time.decimals);
   const lastMs = millisecondsOf(fact('latest'), time.decimals);
   return firstMs <= latestMs && lastMs >= fromMs && (firstMs < fromMs || lastMs >= latestMs || fact('empty') > 0n);

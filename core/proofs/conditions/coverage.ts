@@ -5,7 +5,7 @@
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
 /** The column statistics (facts) that a proof establishes exactly, so both lower and upper bounds on them count as proved. */
-const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
+const exactlyProvedFacts = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
 /**
  * Splits a requirement into two parts: the conditions that are proved, and the conditions that are checked after delivery.
@@ -24,5 +24,5 @@ export function coverageOf(requirement: Requirement): { readonly proved: Require
 
 function isProved({ kind }: RequirementSlot, claim: Claim): boolean {
   const bounded = 'atMost' in claim ? ['greatest', 'longestGap'] : ['least'];
-  return kind !== 'text' && [...exact, ...bounded].includes(claim.fact);
+  return kind !== 'text' && [...exactlyProvedFacts, ...bounded].includes(claim.fact);
 }

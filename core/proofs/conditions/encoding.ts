@@ -7,7 +7,7 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
 import { KINDS, TAG_REQUIREMENT } from '../../dataset/table/constants.ts';
 import { quantityOf, SI_DECIMALS } from '../../dataset/table/conversion.ts';
-import { FIRST_MEASURE, placeOfFact, textNumber } from '../../dataset/table/facts.ts';
+import { FIRST_MEASURE, indexOfFact, textNumber } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './words.ts';
@@ -50,18 +50,18 @@ export class UnusableClaim extends Error {
 export function encodeSlots({ slots }: Requirement): readonly EncodedSlot[] {
   return Array.from({ length: SLOTS_MAX }, (_, index) => {
     const slot = slots[index];
-    if (slot === undefined) return { kind: 0, quantity: 0n, claims: filled([]) };
+    if (slot === undefined) return { kind: 0, quantity: 0n, claims: padClaims([]) };
     const quantity = slot.kind === 'text' ? 0n : quantityOf(unitInSi(unitAsked(slot)));
-    return { kind: KINDS.indexOf(slot.kind) + 1, quantity, claims: filled(slot.claims.map((claim) => encodeClaim(slot, claim))) };
+    return { kind: KINDS.indexOf(slot.kind) + 1, quantity, claims: padClaims(slot.claims.map((claim) => encodeClaim(slot, claim))) };
   });
 }
 
-function filled(claims: readonly EncodedClaim[]): readonly EncodedClaim[] {
+function padClaims(claims: readonly EncodedClaim[]): readonly EncodedClaim[] {
   return Array.from({ length: CLAIMS_MAX }, (_, index) => claims[index] ?? unusedClaim);
 }
 
 function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
-  const fact = placeOfFact(slot.kind, claim.fact) as number;
+  const fact = indexOfFact(slot.kind, claim.fact) as number;
   const most = 'atMost' in claim;
   const bound = boundOf(slot, claim, fact, most ? claim.atMost : claim.atLeast, most);
   if (bound === null || bound >= BOUND_END || bound <= -BOUND_END) throw new UnusableClaim(claim);

@@ -84,7 +84,7 @@ function inventColumn({ slot, encoded, ranges }: Asked, rows: bigint, random: Ra
   for (const conversion of conversionsOf(slot)) {
     const column = invent(inSteps(ranges, conversion), [...facts]);
     if (column === null || !column.facts.every((fact) => fact > -INTEGER_END && fact < INTEGER_END)) continue;
-    return committed(slot, { ...conversion, kind: BigInt(encoded.kind), heading: 0n }, column, random, hash);
+    return commitColumn(slot, { ...conversion, kind: BigInt(encoded.kind), heading: 0n }, column, random, hash);
   }
   return null;
 }
@@ -112,7 +112,7 @@ function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion):
   };
 }
 
-function committed(
+function commitColumn(
   { kind }: RequirementSlot,
   description: Description,
   { facts, sum, spread }: Invented,
@@ -145,7 +145,7 @@ const greatest = (first: bigint, ...others: readonly (bigint | null)[]): bigint 
 const lowest = (first: bigint, ...others: readonly (bigint | null)[]): bigint =>
   others.reduce<bigint>((found, value) => (value === null ? found : lesser(found, value)), first);
 /** Clamps `value` to the range. */
-const closest = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
+const clamp = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
 
 /** Chooses how many cells have a value and how many are empty. Uses as few empty cells as possible. */
 function counts(ranges: Ranges, rows: bigint): bigint[] | null {
@@ -181,8 +181,8 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const meanLeast = greatest(ceilDivide(lowLast + (count - 1n) * lowFirst, count), ranges(14).least, ranges(15).least);
   const meanMost = lowest(floorDivide(highFirst + (count - 1n) * highLast, count), ranges(14).most, ranges(15).most);
   if (meanLeast > meanMost) return null;
-  const mean = closest(closest(0n, lesser(lowLast, highFirst), greater(lowLast, highFirst)), meanLeast, meanMost);
-  const values = low.map((least, index) => closest(mean, least, high[index] as bigint));
+  const mean = clamp(clamp(0n, lesser(lowLast, highFirst), greater(lowLast, highFirst)), meanLeast, meanMost);
+  const values = low.map((least, index) => clamp(mean, least, high[index] as bigint));
   let first = values[0] as bigint;
   let last = values[7] as bigint;
   if (first !== last) {
@@ -207,7 +207,7 @@ function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   const apart = latest.least === null || earliest.most === null ? null : latest.least - earliest.most;
   const span = greatest(0n, ranges(9).least, gap.least, apart);
   const longest = greatest(gaps === 0n ? span : ceilDivide(span, gaps), gap.least);
-  const first = closest(
+  const first = clamp(
     0n,
     greatest(1n - INTEGER_END, earliest.least, latest.least === null ? null : latest.least - span),
     lowest(INTEGER_END - 1n, earliest.most, latest.most === null ? null : latest.most - span),

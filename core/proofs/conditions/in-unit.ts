@@ -2,7 +2,7 @@
  * Converts the bounds of a buyer's request and the values of an owner's column between their units, for example from bar to psi.
  * The results are only for display, and proofs do not use them. A *slot* holds the conditions for one column, and a *claim* is one bound.
  */
-import { decimalText, FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
+import { decimalText, FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { type Fraction, unitInSi } from '../../dataset/table/units.ts';
 import { isSameUnit } from '../../dataset/units/spelling.ts';
@@ -25,12 +25,12 @@ export function boundInUnit(slot: RequirementSlot, claim: Claim, unit: string, f
   const bound = exactDecimal(boundOf(claim));
   if (slot.kind !== 'number' || bound === null || !isMeasurement(claim)) return null;
   if (unitInSi(slot.unit).si !== unitInSi(unit).si || isSameUnit(slot.unit, unit)) return null;
-  return figureOf(inUnit(bound, slot.unit, unit), boundPrecision, found);
+  return formatRounded(inUnit(bound, slot.unit, unit), boundPrecision, found);
 }
 
 /** Returns whether a claim about a number column bounds a measured value, which has a unit, rather than a count. */
 export function isMeasurement({ fact }: Claim): boolean {
-  return (placeOfFact('number', fact) ?? 0) >= FIRST_MEASURE;
+  return (indexOfFact('number', fact) ?? 0) >= FIRST_MEASURE;
 }
 
 /** Converts a value exactly. Both units must have the same SI unit. */
@@ -56,16 +56,16 @@ const DECIMALS_MAX = 60;
  * Formats a value as a rounded decimal.
  * If `other` is given, adds digits until rounding does not change whether the value is below, equal to or above `other`.
  */
-export function figureOf(value: Fraction, { decimals, digits }: Precision, other?: Fraction | null): string {
+export function formatRounded(value: Fraction, { decimals, digits }: Precision, other?: Fraction | null): string {
   for (let places = decimals; ; places++) {
     const scale = powerOfTen(places);
     const steps = floorDivide(2n * value[0] * scale + value[1], 2n * value[1]);
-    const isPrecise = order([steps, scale], value) === 0 || steps * steps >= powerOfTen(2 * (digits - 1));
-    if (places >= DECIMALS_MAX || (isPrecise && (!other || order([steps, scale], other) === order(value, other))))
+    const isPrecise = compareFractions([steps, scale], value) === 0 || steps * steps >= powerOfTen(2 * (digits - 1));
+    if (places >= DECIMALS_MAX || (isPrecise && (!other || compareFractions([steps, scale], other) === compareFractions(value, other))))
       return decimalText(steps, places).replace(/(\.\d*[1-9])0+$|\.0+$/, '$1');
   }
 }
 
-function order([a, b]: Fraction, [c, d]: Fraction): number {
+function compareFractions([a, b]: Fraction, [c, d]: Fraction): number {
   return Math.sign(Number(a * d - c * b));
 }

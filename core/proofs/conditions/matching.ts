@@ -60,7 +60,7 @@ export function matcherOf(
     const known = matches.get(key);
     if (known !== undefined) return known;
     const table = named.map(() => headings.map((): Match['verdict'] => 'no-column'));
-    for (const [place, { index, position }] of tests.entries()) table[index]?.splice(position, 1, found[place] as Match['verdict']);
+    for (const [testIndex, { index, position }] of tests.entries()) table[index]?.splice(position, 1, found[testIndex] as Match['verdict']);
     const match = bestAssignment(table, named);
     matches.set(key, match);
     return match;

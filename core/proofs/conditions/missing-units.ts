@@ -3,7 +3,7 @@
  * A column without a unit cannot meet a condition that has one. The requirement has one *slot* for each requested column.
  */
 import { recordedUnit } from '../../dataset/table/conversion.ts';
-import { placeOfFact } from '../../dataset/table/facts.ts';
+import { indexOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
 import { matcherOf } from './matching.ts';
 import type { KnownColumn } from './trial.ts';
@@ -24,7 +24,7 @@ export function withAskedUnits(requirement: Requirement, known: readonly KnownCo
   for (const [position, { facts, ...column }] of known.entries()) {
     const slot = requirement.slots[match.columns.indexOf(position)];
     const unit = slot?.kind === 'number' && column.unit === '' ? slot.unit : column.unit;
-    const fact = (name: string) => facts[placeOfFact('number', name) as number] as bigint;
+    const fact = (name: string) => facts[indexOfFact('number', name) as number] as bigint;
     if (unit !== column.unit && recordedUnit({ ...column, unit }, fact('least'), fact('greatest')) !== unit) return null;
     columns.push({ ...column, unit });
   }

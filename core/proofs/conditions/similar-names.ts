@@ -9,8 +9,8 @@ const PART_LENGTH_MIN = 4;
 
 /** Returns whether one name has all words of the other. One shared word is not enough, as "Motor speed" and "Motor current" show. */
 export function areSimilarNames(one: string, other: string): boolean {
-  const first = wordsOf(one);
-  const second = wordsOf(other);
+  const first = splitIntoWords(one);
+  const second = splitIntoWords(other);
   return hasAll(first, second) || hasAll(second, first);
 }
 
@@ -18,7 +18,7 @@ export function areSimilarNames(one: string, other: string): boolean {
  * Splits a name into lower-case words. Drops the unit, plural endings, and digits after words of three or more letters: `oilTemp2` gives
  * "oil" and "temp", but `CO2` stays whole.
  */
-function wordsOf(name: string): string[] {
+function splitIntoWords(name: string): string[] {
   const spaced = titleWithoutUnit(name)
     .normalize('NFKC')
     .replaceAll(/(?<=\p{Ll}{2})(?=\p{Lu})/gu, ' ');

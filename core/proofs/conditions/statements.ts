@@ -10,11 +10,11 @@ import {
   type Commitment,
   columnLevels,
   descriptionHash,
+  merklePath,
   runningTotals,
   segmentCells,
   stateHash,
   summaryHash,
-  wayOf,
 } from '../../dataset/table/commitment.ts';
 import { FACTS } from '../../dataset/table/constants.ts';
 import type { Statement, WitnessInput, WitnessInputs } from '../proof.ts';
@@ -52,7 +52,7 @@ export function requirementStatement(
     return {
       position: BigInt(position ?? 0),
       column: position === undefined ? unusedColumn : (dataset.columns[position] as ColumnCommitment),
-      way: wayOf(levels, position ?? 0),
+      way: merklePath(levels, position ?? 0),
     };
   });
   const each = (of: (column: ColumnCommitment) => WitnessInput): WitnessInput => used.map(({ column }) => of(column));

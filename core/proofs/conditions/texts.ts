@@ -8,7 +8,7 @@ import type { Table } from '../../dataset/table/table.ts';
 import type { Requirement } from './words.ts';
 
 /** Normalizes a text in the same way as `textNumber`. A lone surrogate becomes U+FFFD, as it does in UTF-8. */
-const folded = (text: string): string =>
+const normalizeText = (text: string): string =>
   text
     .toWellFormed()
     .normalize('NFC')
@@ -22,17 +22,17 @@ export function textsAsked({ slots }: Requirement, positions: readonly number[])
     const position = positions[slot];
     return claim === undefined || position === undefined
       ? []
-      : [{ asked: folded('atMost' in claim ? claim.atMost : claim.atLeast), position }];
+      : [{ asked: normalizeText('atMost' in claim ? claim.atMost : claim.atLeast), position }];
   });
 }
 
 /** Returns whether a column contains a text that differs from the requested text but has the same hash. */
-export async function hasTextOfSameNumber(table: Table, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
+export async function hasCollidingText(table: Table, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
   for (const { asked, position } of textsAsked(requirement, positions)) {
     const number = textNumber(asked);
     const numberOf = textNumbers();
     for await (const texts of table.texts(position))
-      for (const text of texts) if (text !== '' && numberOf(text) === number && folded(text) !== asked) return true;
+      for (const text of texts) if (text !== '' && numberOf(text) === number && normalizeText(text) !== asked) return true;
   }
   return false;
 }

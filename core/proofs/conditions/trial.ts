@@ -5,13 +5,13 @@
 import type { Sentence } from '../../base/sentence.ts';
 import { KINDS } from '../../dataset/table/constants.ts';
 import { conversionOf } from '../../dataset/table/conversion.ts';
-import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
+import { FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { Fraction } from '../../dataset/table/units.ts';
 import { misreadUnit } from './asked-unit.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from './encoding.ts';
-import { boundInUnit, exactDecimal, figureOf, inUnit, type Precision } from './in-unit.ts';
+import { boundInUnit, exactDecimal, formatRounded, inUnit, type Precision } from './in-unit.ts';
 import { unitDoubt } from './unit-doubt.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
@@ -62,7 +62,7 @@ export function tryColumns(
     const claims = slot.claims.map((claim, claimIndex): TriedClaim => {
       if (meets === null) return { claim, holds: false, found: null, own: null };
       const encodedClaim = asked.claims[claimIndex] as EncodedClaim;
-      return { claim, holds: meets(encodedClaim, column.facts), ...figuresOf(slot, claim, column, encodedClaim.fact) };
+      return { claim, holds: meets(encodedClaim, column.facts), ...formatActualValues(slot, claim, column, encodedClaim.fact) };
     });
     return {
       slot,
@@ -80,8 +80,8 @@ export function claimTest(asked: EncodedSlot, column: Column): ((claim: EncodedC
   const { quantity, numerator, denominator, shift } = conversionOf(column);
   if (asked.kind !== KINDS.indexOf(column.kind) + 1 || asked.quantity !== quantity) return null;
   return ({ fact, most, bound }, facts) => {
-    const held = facts[fact] as bigint;
-    const scaled = fact < FIRST_MEASURE ? held * denominator : held * numerator + shift;
+    const actual = facts[fact] as bigint;
+    const scaled = fact < FIRST_MEASURE ? actual * denominator : actual * numerator + shift;
     return most ? scaled <= bound * denominator : scaled >= bound * denominator;
   };
 }
@@ -92,24 +92,24 @@ export function isMet(tried: readonly TriedSlot[], unitsAccepted = false): boole
 }
 
 export function greatestOf({ facts, decimals }: KnownColumn): number {
-  return Number(facts[placeOfFact('number', 'greatest') as number]) / 10 ** decimals;
+  return Number(facts[indexOfFact('number', 'greatest') as number]) / 10 ** decimals;
 }
 
 const foundPrecision: Precision = { decimals: 6, digits: 6 };
 
 /** Formats the column's actual value for a claim, in the buyer's unit (`found`) and in the column's unit (`own`). */
-function figuresOf(slot: RequirementSlot, claim: Claim, column: KnownColumn, fact: number): Pick<TriedClaim, 'found' | 'own'> {
+function formatActualValues(slot: RequirementSlot, claim: Claim, column: KnownColumn, fact: number): Pick<TriedClaim, 'found' | 'own'> {
   const { unit, decimals } = column;
-  const held = column.facts[fact] as bigint;
-  if (fact < FIRST_MEASURE) return { found: claim.fact === 'mostFrequent' ? null : String(held), own: null };
-  const value: Fraction = decimals < 0 ? [held * powerOfTen(-decimals), 1n] : [held, powerOfTen(decimals)];
+  const actual = column.facts[fact] as bigint;
+  if (fact < FIRST_MEASURE) return { found: claim.fact === 'mostFrequent' ? null : String(actual), own: null };
+  const value: Fraction = decimals < 0 ? [actual * powerOfTen(-decimals), 1n] : [actual, powerOfTen(decimals)];
   if (claim.fact === 'earliest' || claim.fact === 'latest') {
     const time = new Date(Number((value[0] * 1000n) / value[1]));
-    return { found: Number.isNaN(time.getTime()) ? String(held) : time.toISOString(), own: null };
+    return { found: Number.isNaN(time.getTime()) ? String(actual) : time.toISOString(), own: null };
   }
   const bound = boundInUnit(slot, claim, unit, value);
   return {
-    found: figureOf(inUnit(value, unit, unitAsked(slot)), foundPrecision, exactDecimal(boundOf(claim))),
-    own: bound === null ? null : { bound, found: figureOf(value, { decimals: Math.max(decimals, 0), digits: 1 }) },
+    found: formatRounded(inUnit(value, unit, unitAsked(slot)), foundPrecision, exactDecimal(boundOf(claim))),
+    own: bound === null ? null : { bound, found: formatRounded(value, { decimals: Math.max(decimals, 0), digits: 1 }) },
   };
 }

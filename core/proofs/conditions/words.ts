@@ -10,13 +10,13 @@ import type { ColumnKind } from '../../dataset/table/table.ts';
 
 export const SLOTS_MAX = 8;
 export const CLAIMS_MAX = 8;
-export const WORDS_BYTES_MAX = 4096;
+export const PUBLISHED_JSON_BYTES_MAX = 4096;
 export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
 
 /** Returns the schema of a requirement. The function `text` creates the schema of a string with a maximum length. */
-export function requirementWords(text: (lengthMax: number) => z.ZodString) {
+export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
   /** A number, a time or a text, depending on the fact. */
   const bound = text(1024).min(1);
   const claimOf = (kind: ColumnKind) => {
@@ -62,7 +62,7 @@ function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): bool
   return texts.size === 0 || (texts.size === 1 && sides.size === 2);
 }
 
-const shape = requirementWords((lengthMax) => z.string().max(lengthMax));
+const shape = requirementSchemaFor((lengthMax) => z.string().max(lengthMax));
 
 export type Requirement = z.infer<typeof shape>;
 /** The conditions for one column. */
@@ -89,7 +89,7 @@ export function parseRequirement(value: unknown): { readonly requirement: Requir
 }
 
 /** Serializes a value as JSON for publishing. Returns null if the JSON is too long for the contract. */
-export function publishedWords(value: object): string | null {
-  const words = JSON.stringify(value);
-  return utf8(words).length <= WORDS_BYTES_MAX ? words : null;
+export function serializeForPublishing(value: object): string | null {
+  const json = JSON.stringify(value);
+  return utf8(json).length <= PUBLISHED_JSON_BYTES_MAX ? json : null;
 }

@@ -3,7 +3,7 @@
  * that has none. allowances.ts decides whom to pay. This file connects that logic to the chain, and runs it as a repeating background task.
  */
 import { accountBalances } from '../../adapters/chain/account-balances.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -43,8 +43,8 @@ export function addAllowances(context: AuthorityContext, index: ChainIndex): voi
       return member?.enrolments[0]?.enrolment.pseudonym === pseudonym && (await grantedWei(context, member)) !== '0';
     },
     balances: (accounts) => accountBalances(provider, followed.network, accounts),
-    nonce: asking(() => provider.getTransactionCount(account.address)),
-    blockHash: asking(async (number: number) => ((await provider.getBlock(number))?.hash ?? null) as Hex | null),
+    nonce: withChainErrors(() => provider.getTransactionCount(account.address)),
+    blockHash: withChainErrors(async (number: number) => ((await provider.getBlock(number))?.hash ?? null) as Hex | null),
   });
   scheduler.repeat('allowance-not-sent', POLL_MS, (signal) =>
     allowances.round(signal).catch((error: unknown) => {

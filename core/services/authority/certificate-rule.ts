@@ -17,13 +17,13 @@ export function ruleOnCertificates(known: Pick<AuthorityContext['followed'], 'ne
     return { kind: 'refuse', reason: say`the proposed network file may only replace the root certificate of the same host` };
   if (lacksCheckpoint(known.network))
     return { kind: 'refuse', reason: say`the network file needs a checkpoint before it gets new certificates` };
-  const words = [
+  const sentences = [
     say`Replace the TLS certificates of the network's services on ${authority.host}.`,
     say`Members with an older version of Vouchsafe cannot reach the network until they update.`,
     // The operator must compare the code, because any company could propose a CA of its own, and then pose as that host.
     say`Before you approve, call the company that runs this host. Check that it sees the code ${issuerCode(authority)}.`,
   ];
-  return { kind: 'ask', words: listed(words, ' ') };
+  return { kind: 'ask', words: listed(sentences, ' ') };
 }
 
 function isRootCertificate(pem: string): boolean {

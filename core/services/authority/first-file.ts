@@ -8,7 +8,7 @@
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { providerOf } from '../../adapters/chain/connect.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -45,7 +45,7 @@ export function addFirstFile(
     if (founding === undefined || hasUnknownFields(file) || isPadded(file))
       throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
     await checkFounding(founding.proposal);
-    await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
+    await withChainErrors(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
     await storeNetworkFile(base.home, file);
     await base.documents.save(signedDocument, { version: 1, file });
     const domain = { chainId: BigInt(network.chain.chainId), contract: network.pkg.enrolmentAddress };

@@ -22,13 +22,13 @@ import { cardAddress } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
 import { openOperatorKeys } from '../company/operator-keys.ts';
 import { closing } from '../hosting/open-home.ts';
-import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-description.ts';
-import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
+import { type ListenSettings, readServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
+import { type ListenPlan, listenSettingsOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 
 /** The settings of a new authority. If the port is 0, `createAuthorityHome` picks a free port. */
-interface AuthorityPlan extends PlacePlan {
+interface AuthorityPlan extends ListenPlan {
   readonly home: string;
   readonly lock: DocumentLock;
   /** The company's name. */
@@ -49,7 +49,7 @@ export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: 
   if (known === undefined && (hasJoined(home) || existsSync(join(home, 'pkg', 'service.json'))))
     throw planInvalid(say`There is a network in ${home} already.`);
   const port = plan.port === 0 ? (known?.listen.port ?? ((await freePorts(1))[0] as number)) : plan.port;
-  const listen = placeOf({ ...plan, port }, 'AUTHORITY_PLAN_INVALID');
+  const listen = listenSettingsOf({ ...plan, port }, 'AUTHORITY_PLAN_INVALID');
   if (known !== undefined && !(known.card.name === name && isDeepStrictEqual(known.listen, listen)))
     throw planInvalid(say`${home} already holds the authority of ${known.card.name} at ${known.card.url}, with other settings.`);
   const card = known?.card ?? (await createHomes({ ...plan, name }, listen));
@@ -69,14 +69,14 @@ export function hasJoined(home: string): boolean {
   return existsSync(join(home, 'network.json'));
 }
 
-export async function storedAuthority(home: string): Promise<{ card: AuthorityCard; listen: ServicePlace } | undefined> {
+export async function storedAuthority(home: string): Promise<{ card: AuthorityCard; listen: ListenSettings } | undefined> {
   const pkg = join(home, 'pkg');
   if (!existsSync(join(pkg, 'service.json'))) return undefined;
   const description = await readServiceDescription(pkg);
   return description.service === 'pkg' && description.card ? { card: description.card, listen: description.listen } : undefined;
 }
 
-async function createHomes({ home, lock, name }: AuthorityPlan, listen: ServicePlace): Promise<AuthorityCard> {
+async function createHomes({ home, lock, name }: AuthorityPlan, listen: ListenSettings): Promise<AuthorityCard> {
   const { decisionKey } = await closing(await HomeStore.openOrCreate(join(home, 'operator'), lock), openOperatorKeys);
   return closing(await HomeStore.openOrCreate(join(home, 'pkg'), lock), async (store) => {
     const keys = publicKeysOf(await openAuthorityKeys(homeDocuments(store), systemRandom));

@@ -12,7 +12,7 @@ import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { chainNodeWords, marketWords, rateWords } from '../../sharing/authorities/call-words.ts';
+import { describeChainNodeChange, describeMarketChange, describeRateChange } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { closingChange, closingFault } from '../../sharing/chain-access.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
@@ -37,7 +37,8 @@ const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
  */
 export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck, countUnready: () => number): CallPolicy {
   const { followed, home } = context;
-  const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
+  const recordsNetworkFile = (call: AuthoritiesCall) =>
+    argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
   return {
     async rule(call, text, { networkFile }) {
       const [previous] = argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') ?? [];
@@ -60,10 +61,10 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       return keepsNodes && keepsAgreement ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
     async beforeSigning(call, support) {
-      if (isNaming(call) && support !== undefined) await storeNetworkFile(home, readStepSupport(support)?.file ?? support);
+      if (recordsNetworkFile(call) && support !== undefined) await storeNetworkFile(home, readStepSupport(support)?.file ?? support);
     },
     async afterMade(call) {
-      if (isNaming(call)) await followed.refresh();
+      if (recordsNetworkFile(call)) await followed.refresh();
     },
   };
 }
@@ -85,18 +86,18 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
     if (isAppError(error, 'RATE_REFUSED')) return refusal;
     throw error;
   }
-  return changesOnly(presentText, text, { rates }) ? { kind: 'ask', words: rateWords(known, rates) } : refusal;
+  return changesOnly(presentText, text, { rates }) ? { kind: 'ask', words: describeRateChange(known, rates) } : refusal;
 }
 
 function ruleOnClosing({ network, text: presentText }: AuthorityContext['followed'], text: string, unready: number): Ruling {
   const fault = closingFault(network);
   if (fault !== null) return refuse(fault);
   if (!changesOnly(presentText, text, closingChange(network))) return refuse(say`the proposed network file may only close the chain`);
-  const words = [
+  const sentences = [
     say`Close the chain for good, so that only members, services and auditors can read it.`,
     say`Members who have never fetched a token from your node: ${unready}. With an older Vouchsafe, they could not trade until they update.`,
   ];
-  return { kind: 'ask', words: listed(words, ' ') };
+  return { kind: 'ask', words: listed(sentences, ' ') };
 }
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
@@ -112,7 +113,7 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
   if (!changesOnly(presentText, text, { agreement, chain: { ...network.chain, rpcUrls } }))
     return refuse(say`the proposed network file may only add or remove chain nodes`);
   await requireServingNodes(network, rpcUrls, agreement);
-  return { kind: 'ask', words: chainNodeWords(known, { ...network, chain, agreement }) };
+  return { kind: 'ask', words: describeChainNodeChange(known, { ...network, chain, agreement }) };
 }
 
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
@@ -121,7 +122,7 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   if (!addsOnlyMarket(followed.text, text)) return refuse(say`the proposed network file may only add one market to the current file`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   if (!(await hasGenuineMarket(provider, next))) return refuse(say`the proposed market was not deployed from code that this program knows`);
-  const words = marketWords(present, market);
+  const words = describeMarketChange(present, market);
   if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };
   const keys = await checkKeys(known, next);
   if (keys.kind === 'refuse' || keys.kind === 'wait') return keys;

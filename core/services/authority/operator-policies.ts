@@ -9,7 +9,7 @@ import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { orderFault } from '../../ledger/system-transactions.ts';
-import { validatorChangeWords } from '../../sharing/authorities/call-words.ts';
+import { describeValidatorChange } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Signatures } from './signatures.ts';
@@ -69,7 +69,7 @@ export function validatorPolicy(context: AuthorityContext): CallPolicy {
       if (epoch.authorities !== call.target) return { kind: 'refuse', reason: say`the first operator has not handed over the validators` };
       const reason = orderFault(order, genesisHash, epoch);
       return reason === null
-        ? { kind: 'ask', words: validatorChangeWords(epoch.validators, order.validators) }
+        ? { kind: 'ask', words: describeValidatorChange(epoch.validators, order.validators) }
         : { kind: 'refuse', reason };
     },
     // Check the new validator just before signing, because the approval can come days after the proposal.

@@ -3,7 +3,7 @@
  * This policy checks a proposed payment, and describes it for the operator to approve.
  * Starting coins, which a new member receives once, follow extra rules (see `StartingSignatures`).
  */
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
@@ -15,7 +15,7 @@ import type { StartingSignatures } from './starting-signatures.ts';
 
 export function paymentPolicy(context: AuthorityContext, starting: StartingSignatures): CallPolicy {
   const { followed, provider, applications } = context;
-  const treasuryWei = asking(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
+  const treasuryWei = withChainErrors(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
   return {
     beforeSigning: (call) => starting.reserve(call),
     async rule(call, _support, _state, proposer) {
@@ -26,29 +26,29 @@ export function paymentPolicy(context: AuthorityContext, starting: StartingSigna
       if (isStartingCoins && reason !== null) return { kind: 'refuse', reason };
       if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
       const coins = formatCoins(BigInt(value));
-      const owner = ownerOf(context, target);
+      const owner = describeAccountOwner(context, target);
       const member = applications.byPseudonym(target)?.name;
       const recipient = owner ?? say`the account ${target}`;
-      const words = [
+      const sentences = [
         coins === '1' ? say`Pay 1 coin from the treasury to ${recipient}.` : say`Pay ${coins} coins from the treasury to ${recipient}.`,
       ];
-      if (owner === undefined) words.push(say`Your authority has no record of its owner.`);
+      if (owner === undefined) sentences.push(say`Your authority has no record of its owner.`);
       if (isStartingCoins && member === undefined)
-        words.push(
+        sentences.push(
           say`These are starting coins. Your authority cannot tell whether the member has already received some in another account.`,
         );
       else if (isStartingCoins)
-        words.push(
+        sentences.push(
           say`These are starting coins. Your authority signs them once for each member, after a majority has approved the amount.`,
         );
-      else if (reason !== null) words.push(say`The member gets this in addition to its starting coins.`);
-      if (paysStartingCoins(call)) words.push(say`That signature never expires.`);
-      return { kind: 'ask', words: listed(words, ' '), member, isStartingCoins };
+      else if (reason !== null) sentences.push(say`The member gets this in addition to its starting coins.`);
+      if (paysStartingCoins(call)) sentences.push(say`That signature never expires.`);
+      return { kind: 'ask', words: listed(sentences, ' '), member, isStartingCoins };
     },
   };
 }
 
-function ownerOf({ followed: { network }, applications }: AuthorityContext, account: Hex): Sentence | undefined {
+function describeAccountOwner({ followed: { network }, applications }: AuthorityContext, account: Hex): Sentence | undefined {
   const company = network.authorities?.members.find((card) => card.account === account);
   if (company !== undefined) return say`the authority of ${company.name} (${account})`;
   const member = applications.byPseudonym(account);

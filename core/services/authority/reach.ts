@@ -10,7 +10,7 @@ import { reachPath } from '../../sharing/readiness.ts';
 import { type Check, PROBE_TIMEOUT_MS, probe } from '../health/readiness.ts';
 import type { AuthorityContext } from './context.ts';
 
-const KEEP_MS = 1000;
+const RESULT_CACHE_MS = 1000;
 
 export function addReachRoute(app: FastifyInstance, { followed, clock }: Pick<AuthorityContext, 'followed' | 'clock'>): void {
   const checks = new Map<string, Check>();
@@ -19,7 +19,7 @@ export function addReachRoute(app: FastifyInstance, { followed, clock }: Pick<Au
     const node = followed.network.nodes?.find((listed) => listed.account === account);
     if (node === undefined) return reply.callNotFound();
     const card = { url: `${node.url}${nodePaths.card}`, authority: node.authority };
-    const check = checks.get(account) ?? probe(() => dial(card, responseTimeout(PROBE_TIMEOUT_MS)), KEEP_MS, clock);
+    const check = checks.get(account) ?? probe(() => dial(card, responseTimeout(PROBE_TIMEOUT_MS)), RESULT_CACHE_MS, clock);
     checks.set(account, check);
     return { version: 3, isReached: await check() };
   });

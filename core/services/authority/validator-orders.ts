@@ -45,16 +45,16 @@ export async function requireNewValidatorReady(context: OrderContext, order: Mem
 }
 
 async function listsToDial({ followed, provider, home }: OrderContext, order: MembershipOrder) {
-  const dialled = await dialledFrom(home, followed.network);
+  const withLoopback = await loopbackMapper(home, followed.network);
   const { validators } = await askValidators(provider, followed.network);
-  return { present: dialled(validators), next: { ...order, validators: dialled(order.validators) } };
+  return { present: withLoopback(validators), next: { ...order, validators: withLoopback(order.validators) } };
 }
 
 /**
  * Returns a function that replaces the addresses of our own validators with the loopback address. A node created by `node up --found` needs
  * this, because it may be unable to reach its own public host name. If it is the network's only node, all validators are its own.
  */
-async function dialledFrom(pkgHome: string | undefined, { nodes }: Network): Promise<(list: ValidatorList) => ValidatorList> {
+async function loopbackMapper(pkgHome: string | undefined, { nodes }: Network): Promise<(list: ValidatorList) => ValidatorList> {
   const own = pkgHome === undefined ? undefined : (await authorityNodeCard(pkgHome))?.validators[0];
   if (pkgHome === undefined || own === undefined) return (list) => list;
   if ((await readServiceDescription(pkgHome)).listen.front?.localPort === undefined) return (list) => list;

@@ -6,7 +6,7 @@
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -81,7 +81,7 @@ export class Verdicts implements CallPolicy {
     if (offer.state !== 'sold') throw notInTurn(null, offer);
     const verdict = await this.#store(offerId, found);
     const account = keys.account.address;
-    if ((await asking(() => provider.getBalance(account))()) < LOW_WEI) log({ event: 'judge-needs-coins', data: { account } });
+    if ((await withChainErrors(() => provider.getBalance(account))()) < LOW_WEI) log({ event: 'judge-needs-coins', data: { account } });
     if (soleJudgeOf(followed.network, offer.market) === null) await this.#sendByMajority(offer, verdict);
     else {
       const call = { contract: 'tradeMarket', address: offer.market, method: 'decide', arguments: [offerId, !verdict.ok] } as const;

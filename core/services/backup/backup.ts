@@ -45,9 +45,18 @@ import { isNode } from '../company/node-folder.ts';
 import { closing, withDocuments } from '../hosting/open-home.ts';
 import { networkFolders } from '../network/folders.ts';
 import { canReplaceValidators, renewValidators } from '../node/restore.ts';
-import { beginVotesAnew } from '../validator/state.ts';
-import { type CopyRunning, contentOf, homesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
-import { FileWriter, flushesAtOnce, inputsOf } from './many-files.ts';
+import { resetVoteLog } from '../validator/state.ts';
+import {
+  type CopyRunning,
+  contentOf,
+  type HomeToBackUp,
+  homesIn,
+  networkFile,
+  networkFiles,
+  notWhole,
+  type OpenNetwork,
+} from './content.ts';
+import { FileWriter, flushesAtOnce, hashSources } from './many-files.ts';
 import { ledgerKeepers, linkLedgers } from './restored-ledgers.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
@@ -85,10 +94,10 @@ export async function openForBackup(
   folder: string,
   lock: DocumentLock,
   copyRunning: CopyRunning = async () => false,
-): Promise<OpenHome | OpenNetwork> {
+): Promise<HomeToBackUp | OpenNetwork> {
   const { operator } = networkFolders(folder, { proxies: 0, groups: [] });
   if ((await HomeStore.exists(folder)) || !(await HomeStore.exists(operator))) return HomeStore.openForBackup(folder, lock);
-  const homes = new Map<string, OpenHome>();
+  const homes = new Map<string, HomeToBackUp>();
   for (const name of await homesIn(folder)) homes.set(name, await HomeStore.openForBackup(join(folder, name), lock));
   return { folder, homes, copyRunning };
 }
@@ -100,7 +109,7 @@ export async function openForBackup(
  * `FILE_NOT_READABLE`, and the errors of {@link writeBackup}
  */
 export async function saveBackup(
-  opened: OpenHome | OpenNetwork,
+  opened: HomeToBackUp | OpenNetwork,
   path: string,
   passphrase: string,
   options: BackupWatch & {
@@ -122,8 +131,8 @@ export async function saveBackup(
   try {
     const { owner, documents, sources: found } = await contentOf(opened, staging);
     const { kind } = owner;
-    if (kind === 'validator') throw ofValidator();
-    if (kind === 'front') throw ofFront();
+    if (kind === 'validator') throw validatorBackupError();
+    if (kind === 'front') throw frontBackupError();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
     // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
     const sources = found.filter(
@@ -136,11 +145,11 @@ export async function saveBackup(
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
-    const inputs = [...documents, ...(await inputsOf(sources, signal, stepOf('read', options)))];
+    const inputs = [...documents, ...(await hashSources(sources, signal, progressReporter('read', options)))];
     const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...facts }, inputs, {
       signal,
       ...(cost ? { cost } : {}),
-      onProgress: stepOf('write', options),
+      onProgress: progressReporter('write', options),
     });
     await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
     if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
@@ -212,7 +221,7 @@ export async function rehearseBackup(file: string, passphrase: string, options: 
       for await (const _ of verified(entry, bytes, manifest));
     },
   };
-  const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+  const manifest = await readBackup(file, passphrase, sink, verifyOptions(options));
   return summaryOf(kindOfBackup(manifest), manifest);
 }
 
@@ -239,20 +248,20 @@ export async function restoreBackup(
   const sink: BackupSink = {
     begin: async (manifest) => {
       await writing(parent, () => mkdir(parent, { recursive: true, mode: 0o700 }));
-      const bytes = manifest.files.reduce((sum, entry) => sum + entry.size * placesOf(entry, manifest).length, 0);
+      const bytes = manifest.files.reduce((sum, entry) => sum + entry.size * restorePathsOf(entry, manifest).length, 0);
       await requireRoom(parent, bytes + spareBytes);
       await rm(partial, { recursive: true, force: true });
       await writing(partial, () => mkdir(partial, { mode: 0o700 }));
     },
     file: (entry, bytes, manifest) =>
       writer.write(
-        placesOf(entry, manifest).map((place) => join(partial, place)),
+        restorePathsOf(entry, manifest).map((relativePath) => join(partial, relativePath)),
         isImmutable(entry) ? 0o400 : 0o600,
         verified(entry, bytes, manifest),
       ),
   };
   try {
-    const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+    const manifest = await readBackup(file, passphrase, sink, verifyOptions(options));
     await linkLedgers(partial, manifest, writer);
     await writer.flushed();
     await adoptHomes(partial, manifest, lock);
@@ -318,7 +327,7 @@ async function beginVotes(folder: string, manifest: BackupManifest): Promise<voi
   for (const [name, key] of homesOf(manifest)) {
     if (!isValidatorHome(name)) continue;
     const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
-    await closing(store, () => beginVotesAnew(homeDocuments(store), store.folder, systemRandom));
+    await closing(store, () => resetVoteLog(homeDocuments(store), store.folder, systemRandom));
   }
 }
 
@@ -329,17 +338,17 @@ async function beginVotes(folder: string, manifest: BackupManifest): Promise<voi
  */
 async function placeNetworkFiles(home: string): Promise<void> {
   for (const name of networkFiles) {
-    const place = join(dirname(home), name);
-    if (existsSync(join(home, name)) && !existsSync(place)) await writeFileAtomically(place, await readFile(join(home, name)));
+    const destination = join(dirname(home), name);
+    if (existsSync(join(home, name)) && !existsSync(destination)) await writeFileAtomically(destination, await readFile(join(home, name)));
   }
 }
 
-function watchOf(watch: BackupWatch): BackupOptions {
-  return { signal: watch.signal, onProgress: stepOf('verify', watch) };
+function verifyOptions(watch: BackupWatch): BackupOptions {
+  return { signal: watch.signal, onProgress: progressReporter('verify', watch) };
 }
 
 /** Returns a progress callback for one step. It reports at most about a thousand times, however many files there are. */
-function stepOf(step: BackupProgress['step'], { onProgress }: BackupWatch): (done: number, total: number) => void {
+function progressReporter(step: BackupProgress['step'], { onProgress }: BackupWatch): (done: number, total: number) => void {
   let next = 0;
   return (done, total) => {
     if (done < next && done < total) return;
@@ -393,7 +402,7 @@ function isImmutable({ path }: BackupEntry): boolean {
 }
 
 /** Returns the paths to which a file is restored. */
-function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
+function restorePathsOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
@@ -404,8 +413,8 @@ function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
 function foldersOf(manifest: BackupManifest): string[] {
   const folders = new Set(['.']);
   for (const entry of manifest.files)
-    for (const place of placesOf(entry, manifest))
-      for (let folder = dirname(place); folder !== '.'; folder = dirname(folder)) folders.add(folder);
+    for (const relativePath of restorePathsOf(entry, manifest))
+      for (let folder = dirname(relativePath); folder !== '.'; folder = dirname(folder)) folders.add(folder);
   return [...folders];
 }
 
@@ -443,7 +452,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
   );
 }
 
-function ofFront(): AppError {
+function frontBackupError(): AppError {
   return new AppError('BACKUP_OF_FRONT', {
     what: "This folder holds only a node's certificates.",
     consequence: 'No backup was made.',
@@ -451,7 +460,7 @@ function ofFront(): AppError {
   });
 }
 
-function ofValidator(): AppError {
+function validatorBackupError(): AppError {
   return new AppError('BACKUP_OF_VALIDATOR', {
     what: 'A validator cannot be backed up. A validator restored from an old copy could vote twice, which counts as fraud.',
     consequence: 'No backup was made. The other validators have all of its blocks.',

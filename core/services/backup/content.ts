@@ -29,13 +29,13 @@ import { chainStateFile } from '../company/duties.ts';
 import { artifactsOf, networkFolders } from '../network/folders.ts';
 import { copyNodeLedger } from '../node/ledger-copies.ts';
 
-export type OpenHome = Pick<HomeStore, 'folder' | 'snapshot'>;
+export type HomeToBackUp = Pick<HomeStore, 'folder' | 'snapshot'>;
 
 /** All homes of a network. */
 export interface OpenNetwork {
   readonly folder: string;
   /** Keyed by folder name. */
-  readonly homes: ReadonlyMap<string, OpenHome>;
+  readonly homes: ReadonlyMap<string, HomeToBackUp>;
   readonly copyRunning: CopyRunning;
 }
 
@@ -82,13 +82,13 @@ const importSuffix = '.import';
  * Lists the files to save. Later changes of the homes do not affect them.
  * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
  */
-export function contentOf(opened: OpenHome | OpenNetwork, staging: Staging): Promise<Content> {
+export function contentOf(opened: HomeToBackUp | OpenNetwork, staging: Staging): Promise<Content> {
   return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
 }
 
-async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content> {
+async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Content> {
   // Pin the files before reading the documents and the database, which may refer to a file that is deleted a moment later.
-  const before = await pinned(await personsFiles(home.folder, new Map()), staging);
+  const before = await pinFiles(await personsFiles(home.folder, new Map()), staging);
   const { key, documents } = await home.snapshot();
   try {
     const kind = await kindOfHome(home.folder, documents);
@@ -108,7 +108,7 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
     // Of the files pinned earlier, keep those whose dataset has a document.
     // For a storage node, keep all, because after a restore it removes the files that its database does not list.
     const named = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
-    const sources = new Map([...named, ...(await pinned(listed, staging))].map((source) => [source.path, source]));
+    const sources = new Map([...named, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
     return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()] };
   } finally {
     key.fill(0);
@@ -119,7 +119,7 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
  * Pins each file in the staging area, so that deleting the original does not affect the backup.
  * Omits the files that were deleted since they were listed.
  */
-async function pinned(sources: readonly Source[], staging: Staging): Promise<Source[]> {
+async function pinFiles(sources: readonly Source[], staging: Staging): Promise<Source[]> {
   const kept: Source[] = [];
   for (const [index, { path, place }] of sources.entries()) {
     if (index % 1000 === 999) await breathe();
@@ -148,7 +148,7 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
       sources.set(shared, { path: shared, place });
     }
   }
-  for (const source of await pinned(existing(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
+  for (const source of await pinFiles(existingFiles(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
   // Search all validators' homes for the genesis document, because the shared ledger may be in the home of a retired validator, which has
   // none.
   const validators = [...homes.keys()].filter(isValidatorHome);
@@ -211,7 +211,7 @@ async function descriptionIn(home: string): Promise<z.infer<typeof serviceShape>
 }
 
 /** Waits for imports that are just finishing. An import first saves the dataset's document and then renames the dataset's folder. */
-async function settled(home: string, documents: readonly string[]): Promise<void> {
+async function waitForImports(home: string, documents: readonly string[]): Promise<void> {
   const datasets = documents
     .filter((name) => name.startsWith('dataset-'))
     .map((name) => join(home, 'datasets', name.slice('dataset-'.length)));
@@ -221,7 +221,7 @@ async function settled(home: string, documents: readonly string[]): Promise<void
 
 /** Lists the files of a member's home, excluding the encrypted documents. */
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
-  await settled(home, [...documents.keys()]);
+  await waitForImports(home, [...documents.keys()]);
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
   if (existsSync(join(home, delegateBackup))) found.push({ path: delegateBackup, place: join(home, delegateBackup) });
   for (const kind of ['datasets', 'received'])
@@ -245,11 +245,11 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
       const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
       return place === undefined ? [] : [{ path, place }];
     });
-  if (kind === 'validator') return existing(home, [serviceFile, 'genesis.json']);
-  const found = existing(home, [networkFile]);
+  if (kind === 'validator') return existingFiles(home, [serviceFile, 'genesis.json']);
+  const found = existingFiles(home, [networkFile]);
   const database = `${kind}.sqlite`;
   if (existsSync(join(home, database))) {
-    const place = await staging.placeFor(bytesOf(existing(home, [database])));
+    const place = await staging.placeFor(bytesOf(existingFiles(home, [database])));
     await copyServiceDatabase(join(home, database), place);
     found.push({ path: database, place });
   }
@@ -273,7 +273,7 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
  * Returns those of `paths` that exist in `folder`.
  * For example, a node's spare validators and storage nodes have no genesis document or network file.
  */
-function existing(folder: string, paths: readonly string[]): Source[] {
+function existingFiles(folder: string, paths: readonly string[]): Source[] {
   return paths.map((path) => ({ path, place: join(folder, path) })).filter(({ place }) => existsSync(place));
 }
 

@@ -19,7 +19,7 @@ const smallBytes = 64 << 10;
 export const flushesAtOnce = 32;
 
 /** Hashes the files. `onProgress` gets the number of bytes that are read, and their total. @throws AppError `FILE_NOT_READABLE` */
-export async function inputsOf(
+export async function hashSources(
   sources: readonly Source[],
   signal: AbortSignal | undefined,
   onProgress: (done: number, total: number) => void,
@@ -51,9 +51,9 @@ export async function inputsOf(
   return inputs;
 }
 
-function readOrNull(place: string): Uint8Array[] | null {
+function readOrNull(path: string): Uint8Array[] | null {
   try {
-    return [readFileSync(place)];
+    return [readFileSync(path)];
   } catch {
     return null; // `fileSource` then explains the failure.
   }

@@ -10,14 +10,14 @@ import { flushFolder, writing } from '../../adapters/system/atomic-file.ts';
 import { groupParity } from '../validator/ledger-sharing.ts';
 import type { FileWriter } from './many-files.ts';
 
-const known = new WeakMap<BackupManifest, string[][]>();
+const groupsCache = new WeakMap<BackupManifest, string[][]>();
 
 /** Groups the validators' homes by the ledger that they share. Omits validators that have never run. */
 function sharingHomes(manifest: BackupManifest): string[][] {
   const hasRun = (home: string) => isValidatorHome(home) && manifest.files.some(({ path }) => path === `${home}/genesis.json`);
   const homes = manifest.version === 3 ? Object.keys(manifest.homes) : [];
-  const groups = known.get(manifest) ?? [...Map.groupBy(homes.filter(hasRun), groupParity).values()];
-  known.set(manifest, groups);
+  const groups = groupsCache.get(manifest) ?? [...Map.groupBy(homes.filter(hasRun), groupParity).values()];
+  groupsCache.set(manifest, groups);
   return groups;
 }
 
@@ -42,7 +42,7 @@ export async function linkLedgers(folder: string, manifest: BackupManifest, writ
       await writing(ledger, () => mkdir(ledger, { recursive: true, mode: 0o700 }));
       for (const { path } of files) {
         const [from, to] = [join(folder, keeper, path), join(folder, home, path)];
-        if (!path.endsWith('.ldb') || !(await isLinked(from, to))) await writer.write([to], 0o600, createReadStream(from));
+        if (!path.endsWith('.ldb') || !(await tryHardLink(from, to))) await writer.write([to], 0o600, createReadStream(from));
       }
       await flushFolder(ledger);
     }
@@ -53,7 +53,7 @@ export async function linkLedgers(folder: string, manifest: BackupManifest, writ
  * Tries to create a hard link, and returns whether that succeeded. Some file systems have no links.
  * Windows is skipped, because it may refuse to delete a link while another ledger has the file open.
  */
-async function isLinked(from: string, to: string): Promise<boolean> {
+async function tryHardLink(from: string, to: string): Promise<boolean> {
   if (process.platform === 'win32') return false;
   return link(from, to).then(
     () => true,

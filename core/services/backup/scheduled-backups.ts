@@ -32,9 +32,9 @@ import {
 import { viewOfError } from '../hosting/link.ts';
 import { failureLog, type ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import { rehearseBackup, saveBackup } from './backup.ts';
-import { homesIn, type OpenHome, type OpenNetwork } from './content.ts';
+import { type HomeToBackUp, homesIn, type OpenNetwork } from './content.ts';
 
-type Opened = OpenHome | OpenNetwork;
+type Opened = HomeToBackUp | OpenNetwork;
 
 export interface ScheduledWork {
   readonly home: string;
@@ -62,24 +62,26 @@ const markerOf = ({ folder, id }: Pick<Schedule, 'folder' | 'id'>) => join(folde
  */
 export async function setSchedule(
   opened: Opened,
-  wish: BackupRhythm & { readonly folder: string; readonly passphrase: string | null },
+  settings: BackupRhythm & { readonly folder: string; readonly passphrase: string | null },
   nowMs = systemClock.nowMs(),
 ): Promise<void> {
   const home = opened.folder;
-  const folder = resolve(wish.folder);
+  const folder = resolve(settings.folder);
   const real = await writing(folder, () => realpath(folder));
   if (`${real}${sep}`.startsWith(`${await realpath(home)}${sep}`)) throw insideHome(folder);
   const before = await readSchedule(home);
-  let passphrase = wish.passphrase === null ? before?.passphrase : undefined;
+  let passphrase = settings.passphrase === null ? before?.passphrase : undefined;
   if (passphrase === undefined) {
-    requireAcceptablePassphrase(wish.passphrase ?? '');
-    const sealed = await withKey(opened, (key) => sealDocument(systemSealing, passphraseName, { key }, { passphrase: wish.passphrase }));
+    requireAcceptablePassphrase(settings.passphrase ?? '');
+    const sealed = await withKey(opened, (key) =>
+      sealDocument(systemSealing, passphraseName, { key }, { passphrase: settings.passphrase }),
+    );
     passphrase = Buffer.from(sealed).toString('base64');
   }
   const { id, sinceMs, revision } =
     before?.folder === folder ? before : { id: randomBytes(8).toString('hex'), sinceMs: nowMs, revision: 0 };
   await writeFileAtomically(markerOf({ folder, id }), utf8('Vouchsafe saves scheduled backups here only while this file exists.\n'));
-  const { everyHours, keep } = wish;
+  const { everyHours, keep } = settings;
   await writeSchedule(home, { version: 1, id, folder, everyHours, keep, passphrase, sinceMs, revision: revision + 1 });
 }
 
@@ -88,7 +90,7 @@ export function scheduleBackups(scheduler: ServiceScheduler, work: Omit<Schedule
   let opened: Opened | undefined;
   // Opening takes half a second for each home, so it is repeated only if the network's homes have changed.
   const open = async () => {
-    if (opened === undefined || !(await isWhole(opened))) opened = await work.open();
+    if (opened === undefined || !(await hasAllHomes(opened))) opened = await work.open();
     return opened;
   };
   const step = (signal: AbortSignal) => backUpIfDue({ ...work, open, signal, clock: scheduler.world.clock });
@@ -138,7 +140,7 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
     const { bytes } = await saveBackup(opened, unverified, passphrase, { signal, replaces: true, knownAs: folder, ...(cost && { cost }) });
     await rehearseBackup(unverified, passphrase, { signal });
     // Record the file before it gets its name. Otherwise a crash would leave a backup that is never removed.
-    record = { ...record, made: [...record.made, { name, bytes, head: await headOf(unverified) }] };
+    record = { ...record, made: [...record.made, { name, bytes, head: await hashFileStart(unverified) }] };
     await writeRecord(home, record);
     await writing(folder, () => renameDurably(unverified, join(folder, name)));
   } finally {
@@ -176,22 +178,22 @@ async function isUnchanged(folder: string, { name, bytes, head }: MadeBackup): P
   const file = join(folder, name);
   if (!existsSync(file)) return false;
   const found = await lstat(file);
-  return found.isFile() && found.size === bytes && (await headOf(file)) === head;
+  return found.isFile() && found.size === bytes && (await hashFileStart(file)) === head;
 }
 
-async function headOf(file: string): Promise<string> {
+async function hashFileStart(file: string): Promise<string> {
   const handle = await open(file);
   const { buffer } = await handle.read(Buffer.alloc(headBytes), 0, headBytes, 0).finally(() => handle.close());
   return createHash('sha256').update(buffer).digest('hex');
 }
 
-async function isWhole(opened: Opened): Promise<boolean> {
+async function hasAllHomes(opened: Opened): Promise<boolean> {
   return !('homes' in opened) || (await homesIn(opened.folder)).join() === [...opened.homes.keys()].join();
 }
 
 /** Calls `use` with the home's key, and erases the key afterwards. For a network, uses the key of the operator's home. */
 async function withKey<Result>(opened: Opened, use: (key: Uint8Array) => Promise<Result>): Promise<Result> {
-  const { key } = await ('homes' in opened ? (opened.homes.get('operator') as OpenHome) : opened).snapshot();
+  const { key } = await ('homes' in opened ? (opened.homes.get('operator') as HomeToBackUp) : opened).snapshot();
   return use(key).finally(() => key.fill(0));
 }
 

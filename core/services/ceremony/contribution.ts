@@ -14,7 +14,7 @@ import { ceremonyNotOpen } from './errors.ts';
 import { firstKeysOf, powersContributors } from './first-keys.ts';
 import { during, type Workspace } from './workspace.ts';
 
-interface Contributing {
+interface ContributionOptions {
   readonly open: Hosted;
   readonly client: CeremonyClient;
   readonly space: Workspace;
@@ -24,7 +24,10 @@ interface Contributing {
 }
 
 /** Returns once the host has accepted the contribution. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
-export async function addContribution({ open, client, space, name, store }: Contributing, watch: CeremonyWatch): Promise<Contributor> {
+export async function addContribution(
+  { open, client, space, name, store }: ContributionOptions,
+  watch: CeremonyWatch,
+): Promise<Contributor> {
   if (open.isClosed) throw ceremonyNotOpen();
   // Compute the initial keys of phase 2 before taking the turn, because that can take minutes, during which nobody else could contribute.
   if (open.phase === 2) await firstKeysOf(space, open, watch);

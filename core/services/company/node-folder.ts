@@ -11,15 +11,15 @@ import { say } from '../../base/sentence.ts';
 import { type NodeCard, nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeValidatorsMax } from '../../sharing/nodes/layout.ts';
 import { jsonIn } from './files.ts';
-import { nodePlaceSchema } from './node-place.ts';
+import { nodeEndpointSchema } from './node-place.ts';
 
-export const FORMER_PLACES_MAX = 7;
+export const FORMER_ENDPOINTS_MAX = 7;
 
 export const nodeSettingsSchema = z.strictObject({
   version: z.literal(1),
-  place: nodePlaceSchema,
+  place: nodeEndpointSchema,
   /** The node's previous addresses, newest first. Members with an older network file still connect to them. */
-  formerPlaces: z.array(nodePlaceSchema).max(FORMER_PLACES_MAX),
+  formerPlaces: z.array(nodeEndpointSchema).max(FORMER_ENDPOINTS_MAX),
   /** The name of each storage node's home, in the order of the card. */
   storage: z.array(z.string().regex(/^proxy-\d+$/)),
   card: nodeCardSchema,
@@ -30,7 +30,7 @@ export const nodeSettingsSchema = z.strictObject({
   founded: z
     .strictObject({
       /** The port of 127.0.0.1 at which the front serves the node's own processes. */
-      localPort: nodePlaceSchema.shape.port,
+      localPort: nodeEndpointSchema.shape.port,
       /** Whether the ports from `network create` are bound to loopback. */
       closesOldPorts: z.boolean(),
     })

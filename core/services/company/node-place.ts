@@ -8,7 +8,7 @@ import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { bareHost, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { placeOf } from '../hosting/service-place.ts';
+import { listenSettingsOf } from '../hosting/service-place.ts';
 
 /** Both ports are above those that `network create` uses, because those stay open if the network's folder later becomes a node. */
 export const defaultPorts = { port: 17_800, validatorPort: 17_801 };
@@ -16,7 +16,7 @@ export const LOOPBACK = '127.0.0.1';
 
 const port = z.int().min(1).max(65_535);
 
-export const nodePlaceSchema = z.strictObject({
+export const nodeEndpointSchema = z.strictObject({
   /** Without a host, the node serves only this machine, and needs no certificate. */
   host: z.string().max(253).optional(),
   /** The port that members dial. */
@@ -29,42 +29,45 @@ export const nodePlaceSchema = z.strictObject({
   /** A TLS certificate that members' computers already trust, so they need not pin the node's own root certificate. */
   tls: z.strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) }).optional(),
 });
-export type NodePlace = z.infer<typeof nodePlaceSchema>;
+export type NodeEndpoint = z.infer<typeof nodeEndpointSchema>;
 
-export function originOf({ host, port }: NodePlace): string {
+export function originOf({ host, port }: NodeEndpoint): string {
   return new URL(host === undefined ? `http://${LOOPBACK}:${port}` : `https://${urlHost(host)}:${port}`).origin;
 }
 
 /** Returns the host as it appears in URLs and beside root certificates. */
-export function hostnameOf(place: NodePlace): string {
-  return new URL(originOf(place)).hostname;
+export function hostnameOf(endpoint: NodeEndpoint): string {
+  return new URL(originOf(endpoint)).hostname;
 }
 
-export function listenHostOf(place: NodePlace): string {
-  const host = bareHost(hostnameOf(place));
+export function listenHostOf(endpoint: NodeEndpoint): string {
+  const host = bareHost(hostnameOf(endpoint));
   return host === LOOPBACK || host === '::1' ? host : ALL_ADDRESSES;
 }
 
-export function frontListenOf(place: NodePlace): { host: string; port: number } {
-  if (place.listen !== undefined) return place.listen;
-  return place.reverseProxy === undefined ? { host: listenHostOf(place), port: place.port } : { host: LOOPBACK, port: defaultPorts.port };
+export function frontListenOf(endpoint: NodeEndpoint): { host: string; port: number } {
+  if (endpoint.listen !== undefined) return endpoint.listen;
+  return endpoint.reverseProxy === undefined
+    ? { host: listenHostOf(endpoint), port: endpoint.port }
+    : { host: LOOPBACK, port: defaultPorts.port };
 }
 
 /** Whether clients trust the node through its own root certificate. */
-export function isPinned({ host, tls, reverseProxy }: NodePlace): boolean {
+export function isPinned({ host, tls, reverseProxy }: NodeEndpoint): boolean {
   return host !== undefined && tls === undefined && reverseProxy === undefined;
 }
 
 /** Throws if the settings are invalid or inconsistent. @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_CERTIFICATE_UNUSABLE` */
-export function checkPlace(place: NodePlace): void {
-  const { host, tls, listen, reverseProxy, validatorPort } = place;
+export function checkEndpoint(endpoint: NodeEndpoint): void {
+  const { host, tls, listen, reverseProxy, validatorPort } = endpoint;
   const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
-  for (const port of [place.port, validatorPort, listen?.port ?? place.port]) placeOf({ port, reach }, 'NODE_SETTINGS_INVALID');
+  for (const port of [endpoint.port, validatorPort, listen?.port ?? endpoint.port])
+    listenSettingsOf({ port, reach }, 'NODE_SETTINGS_INVALID');
   if (host === undefined && (tls ?? listen ?? reverseProxy) !== undefined)
     throw settingsInvalid(say`The node needs a host name to serve other machines.`);
   for (const address of [listen?.host, reverseProxy])
     if (address !== undefined && isIP(address) === 0) throw settingsInvalid(say`"${address}" is not an IP address.`);
-  if ([place.port, frontListenOf(place).port].includes(validatorPort))
+  if ([endpoint.port, frontListenOf(endpoint).port].includes(validatorPort))
     throw settingsInvalid(say`Members and validators need different ports.`);
 }
 

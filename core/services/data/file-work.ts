@@ -15,30 +15,30 @@ import { bytes, folderKeys, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);
 const address = hexOfLength(20);
-const place = z.discriminatedUnion('kind', [
+const dataLocation = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('own'), datasetId: id }),
   z.strictObject({ kind: z.literal('received'), offerId: offerIdText }),
 ]);
 
 export type FileWorkName = keyof FirstWorker;
-type GivenTo<Name extends FileWorkName> =
+type ArgumentsOf<Name extends FileWorkName> =
   Parameters<FirstWorker[Name]> extends [...infer Given, TransferOptions] ? Given : Parameters<FirstWorker[Name]>;
 
 interface FileWork<Given extends readonly unknown[]> {
-  readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
+  readonly takes: { readonly [Index in keyof Given]: z.ZodType<Given[Index]> };
   /** Returns the name of the folder whose key the method needs. */
-  readonly opens: (...given: Given) => string;
+  readonly opens: (...args: Given) => string;
   /**
    * Returns the id of the dataset or received data that the method writes to.
    * If several calls write to the same data, they run one at a time, in order.
    */
-  readonly writes?: (...given: Given) => string;
+  readonly writes?: (...args: Given) => string;
 }
 
-export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>> } = {
-  description: { takes: [place], opens: folderName.at },
+export const fileWork: { readonly [Name in FileWorkName]: FileWork<ArgumentsOf<Name>> } = {
+  description: { takes: [dataLocation], opens: folderName.at },
   unpack: {
-    takes: [place, bytes(32, 32), label, z.object({ datasetRoot: z.bigint(), owner: address, datasetId: id })],
+    takes: [dataLocation, bytes(32, 32), label, z.object({ datasetRoot: z.bigint(), owner: address, datasetId: id })],
     opens: folderName.at,
     writes: (target) => (target.kind === 'own' ? target.datasetId : target.offerId),
   },
@@ -62,11 +62,11 @@ export const workShape = z.strictObject({
 });
 
 /** Validates a method's arguments. */
-export function givenTo(name: FileWorkName, given: readonly unknown[]): unknown[] {
-  return z.tuple(fileWork[name].takes as unknown as [z.ZodType]).parse(given);
+export function parseFileWorkArgs(name: FileWorkName, args: readonly unknown[]): unknown[] {
+  return z.tuple(fileWork[name].takes as unknown as [z.ZodType]).parse(args);
 }
 
 /** Returns the names of the folders that a call opens. The arguments must already be validated. */
-export function foldersOf(name: FileWorkName, given: readonly unknown[]): string[] {
-  return [Reflect.apply(fileWork[name].opens, undefined, given)];
+export function foldersOf(name: FileWorkName, args: readonly unknown[]): string[] {
+  return [Reflect.apply(fileWork[name].opens, undefined, args)];
 }

@@ -13,9 +13,9 @@ import { say } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { openFirstFiles } from '../../version-1/index.ts';
 import type { CallContext, Handlers, Link } from '../hosting/link.ts';
-import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
+import { fileWork, parseFileWorkArgs, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
-import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';
+import { parseTableWorkArgs, tableWork, tableWorkShape } from './table-work.ts';
 import { givenKeys } from './work-shapes.ts';
 
 /** Runs proof jobs in the prover process. If that process exits, only the jobs that it was running fail. */
@@ -38,7 +38,7 @@ interface FilePorts {
   readonly closeTables: (home: string) => Promise<void>;
 }
 
-interface Piece {
+interface FileOperation {
   readonly name: string;
   readonly checked: readonly unknown[];
   readonly writes: unknown;
@@ -66,12 +66,12 @@ export class FileWorker {
     'files.work': async (value: unknown, context: CallContext) => {
       const { home, name, given, keys } = workShape.parse(value);
       const files = await openFirstFiles(home, this.#ports.hash, givenKeys(keys));
-      return this.#work(home, files, { name, checked: givenTo(name, given), writes: fileWork[name].writes }, context);
+      return this.#work(home, files, { name, checked: parseFileWorkArgs(name, given), writes: fileWork[name].writes }, context);
     },
     'tables.work': (value: unknown, context: CallContext) => {
       const { home, name, given, keys } = tableWorkShape.parse(value);
       const tables = new TableDatasets(home, async () => this.#ports.hash, givenKeys(keys));
-      return this.#work(home, tables, { name, checked: givenToTable(name, given), writes: tableWork[name].writes }, context);
+      return this.#work(home, tables, { name, checked: parseTableWorkArgs(name, given), writes: tableWork[name].writes }, context);
     },
   } satisfies Handlers;
 
@@ -81,7 +81,7 @@ export class FileWorker {
   }
 
   /** Runs one operation. If the operation writes data, it starts only after all earlier writes to that data have ended. */
-  async #work(home: string, worker: object, { name, checked, writes }: Piece, context: CallContext): Promise<unknown> {
+  async #work(home: string, worker: object, { name, checked, writes }: FileOperation, context: CallContext): Promise<unknown> {
     const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
     const begin = async (): Promise<unknown> => {
@@ -89,20 +89,20 @@ export class FileWorker {
       if (name === 'remove' || name === 'removeReceived') await this.#ports.closeTables(home);
       return Reflect.apply(Reflect.get(worker, name), worker, [...checked, { signal, onProgress: pace.report }]);
     };
-    const place = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
-    return place === undefined ? begin() : this.#withMutex(`${home} ${place}`, begin);
+    const dataId = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
+    return dataId === undefined ? begin() : this.#withMutex(`${home} ${dataId}`, begin);
   }
 
   /** Runs `perform` after all earlier operations with the same `dataId` have ended. `dataId` identifies the data that is written. */
-  #withMutex<Result>(place: string, perform: () => Promise<Result>): Promise<Result> {
-    const result = (this.#mutexes.get(place) ?? Promise.resolve()).then(perform);
+  #withMutex<Result>(dataId: string, perform: () => Promise<Result>): Promise<Result> {
+    const result = (this.#mutexes.get(dataId) ?? Promise.resolve()).then(perform);
     const ended = result.then(
       () => undefined,
       () => undefined, // the caller gets the error
     );
-    this.#mutexes.set(place, ended);
+    this.#mutexes.set(dataId, ended);
     void ended.then(() => {
-      if (this.#mutexes.get(place) === ended) this.#mutexes.delete(place);
+      if (this.#mutexes.get(dataId) === ended) this.#mutexes.delete(dataId);
     });
     return result;
   }

@@ -43,8 +43,8 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
     rows,
     badValues: recipe.badValues,
     layout: layoutView(recipe),
-    columns: found.map(({ name, unit, kind, missing, min, max }, place) => {
-      const column = recipes[place] as ColumnRecipe;
+    columns: found.map(({ name, unit, kind, missing, min, max }, index) => {
+      const column = recipes[index] as ColumnRecipe;
       const { numbers, sketch, position } = column;
       const isTime = time !== null && kind === 'time' && time.columns.includes(name);
       return {
@@ -56,14 +56,14 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
         type: typeOf(kind),
         id: column.id.length <= titleLengthMax || series.length > 0 ? clipped(column.id, titleLengthMax) : `(column ${position + 1})`,
         missing,
-        least: figure(isTime ? time.first : min),
-        greatest: figure(isTime ? time.last : max),
+        least: clipFigure(isTime ? time.first : min),
+        greatest: clipFigure(isTime ? time.last : max),
         mean: kind === 'number' ? meanOf(numbers) : null,
         // A dataset has at most COLUMNS_MAX columns, so further columns get no chart.
-        sketch: kind === 'number' && place < COLUMNS_MAX ? rangesOf(sketch) : [],
+        sketch: kind === 'number' && index < COLUMNS_MAX ? rangesOf(sketch) : [],
       };
     }),
-    time: time === null ? null : { first: figure(time.first), last: figure(time.last) },
+    time: time === null ? null : { first: clipFigure(time.first), last: clipFigure(time.last) },
     preview: {
       columns: previewed.map(({ name, kind, position }) => ({
         name: clipped(name, titleLengthMax),
@@ -79,14 +79,14 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
     losses: losses.map(({ topic, ...words }) => ({
       column: clipped(String(words.values[0]), titleLengthMax),
       words,
-      isFine: topic[0] === 'rounded-to-places' && isFine(words.values),
+      isFine: topic[0] === 'rounded-to-places' && isMinorRounding(words.values),
     })),
     // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
     // `layout` has a field for each of these three.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []
-        : [{ about, suggested, choices: answers.map((option, place) => ({ words: choices[place] as LocalizedText, answer: option })) }],
+        : [{ about, suggested, choices: answers.map((option, index) => ({ words: choices[index] as LocalizedText, answer: option })) }],
     ),
   };
 }
@@ -110,7 +110,7 @@ function layoutView({ source, plan: { layout, time, series, zone, qualities } }:
   };
 }
 
-function figure(text: string | null): string | null {
+function clipFigure(text: string | null): string | null {
   return text === null ? null : clipped(text, FIGURE_LENGTH_MAX);
 }
 
@@ -138,6 +138,6 @@ function rowView({ line, cells }: PreviewRow) {
  * Returns whether rounding a column loses only a little precision.
  * Takes the values of the rounding warning: the column, its decimal places, and the value that loses the most.
  */
-function isFine([, decimals, example]: readonly unknown[]): boolean {
+function isMinorRounding([, decimals, example]: readonly unknown[]): boolean {
   return isFineRounding(Number(decimals), [Number((example as { decimal: string }).decimal)]);
 }

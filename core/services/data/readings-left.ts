@@ -32,7 +32,7 @@ const requestShape = z.strictObject({
   files: z.strictObject({ witnessCalculator: artifact, provingKey: artifact }),
 });
 
-export class ReadingsLeft {
+export class PendingReadingProofs {
   readonly #hash: FieldHash;
   readonly #prover: () => Promise<Link>;
   readonly #log: (line: string) => void;

@@ -7,7 +7,7 @@ import { inspectTable } from '../../adapters/import/inspect.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { tableOf } from '../../dataset/import/rows/filled-table.ts';
-import type { DryRunView, RequirementWordsView } from '../../operations/requests.ts';
+import type { DryRunView, RequirementDescriptionView } from '../../operations/requests.ts';
 import { sampleColumns, trySample } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { trialView } from './trial-view.ts';
@@ -16,16 +16,16 @@ import { trialView } from './trial-view.ts';
 const CELLS_MAX = 5_000_000;
 
 /** Returns a function that checks one file. It remembers the columns of the latest `filesMax` files. */
-export function sampleTrials(filesMax: number): (file: string, words: RequirementWordsView) => Promise<DryRunView> {
+export function sampleTrials(filesMax: number): (file: string, requirement: RequirementDescriptionView) => Promise<DryRunView> {
   const known = new Map<string, Promise<KnownColumn[]>>();
-  return async (file, words) => {
+  return async (file, requirement) => {
     const status = await stat(file).catch(() => null); // reading the file reports the error
     const key = `${status?.ctimeMs} ${status?.size} ${file}`;
     const reading = known.get(key) ?? readSample(file);
     known.set(key, reading);
     for (const old of [...known.keys()].slice(0, -filesMax)) known.delete(old);
     const columns = await reading;
-    return trialView(trySample(words, columns), columns);
+    return trialView(trySample(requirement, columns), columns);
   };
 }
 

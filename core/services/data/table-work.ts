@@ -89,16 +89,16 @@ type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
 };
 export type TableWorkName = keyof Methods;
-type GivenTo<Name extends TableWorkName> =
+type ArgumentsOf<Name extends TableWorkName> =
   Parameters<Methods[Name]> extends [...infer Given, TransferOptions] ? Given : Parameters<Methods[Name]>;
 
 interface TableWork<Given extends readonly unknown[]> {
-  readonly takes: { readonly [Place in keyof Given]: z.ZodType };
+  readonly takes: { readonly [Index in keyof Given]: z.ZodType };
   /** Returns the id of the dataset or received data that the method writes. */
-  readonly writes?: (...given: Given) => string;
+  readonly writes?: (...args: Given) => string;
 }
 
-export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Name>> } = {
+export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsOf<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },
@@ -168,18 +168,18 @@ export const tableWorkShape = z.strictObject({
 });
 
 /** Validates a method's arguments. */
-export function givenToTable(name: TableWorkName, given: readonly unknown[]): unknown[] {
-  return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(given);
+export function parseTableWorkArgs(name: TableWorkName, args: readonly unknown[]): unknown[] {
+  return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(args);
 }
 
 /** Returns the names of the folders that a call opens. The arguments must already be validated. */
-export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): string[] {
-  return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
-    if (shape === offerIdText) return [folderName.received(given[place] as string)];
-    if (shape === offerIds) return offerIds.parse(given[place]).map((offerId) => folderName.received(offerId));
-    if (shape === joinedOffers) return joinedOffers.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
-    if (shape === paidDeliveries) return paidDeliveries.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
-    if (shape === facts || shape === encryptedFacts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
-    return shape === id ? [folderName.own(given[place] as string)] : [];
+export function tableFoldersOf(name: TableWorkName, args: readonly unknown[]): string[] {
+  return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, index) => {
+    if (shape === offerIdText) return [folderName.received(args[index] as string)];
+    if (shape === offerIds) return offerIds.parse(args[index]).map((offerId) => folderName.received(offerId));
+    if (shape === joinedOffers) return joinedOffers.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
+    if (shape === paidDeliveries) return paidDeliveries.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
+    if (shape === facts || shape === encryptedFacts) return [folderName.own((args[index] as z.infer<typeof facts>).datasetId)];
+    return shape === id ? [folderName.own(args[index] as string)] : [];
   });
 }

@@ -7,7 +7,7 @@ import { copyFile, link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { deployContracts } from '../../adapters/chain/contract-deployment.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
@@ -55,7 +55,7 @@ export function deployerAt({ provider, keys, onDeployed }: DeploymentSite) {
   return { provider, deployerKey: fromHex(keys.treasuryKey), onStep: onDeployed };
 }
 
-export const finalHeight = asking(async ({ provider, network }: NetworkSite) =>
+export const finalHeight = withChainErrors(async ({ provider, network }: NetworkSite) =>
   Math.max(0, (await provider.getBlockNumber()) - network.chain.confirmations),
 );
 
@@ -69,7 +69,7 @@ export async function deployNetwork(
   const { provider, keys, market } = site;
   const { contract, parameters, parametersHash } = secret;
   for (const { account } of members)
-    if ((await asking(() => provider.getBalance(account))()) < JUDGE_WEI)
+    if ((await withChainErrors(() => provider.getBalance(account))()) < JUDGE_WEI)
       await sendAndWait(provider, new Wallet(keys.treasuryKey, provider), { to: account, value: JUDGE_WEI }, 0);
   const { entityRegistry, dataRecords, groth16Verifier, tradeMarket } = await deployContracts({
     ...deployerAt(site),

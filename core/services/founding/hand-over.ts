@@ -8,7 +8,7 @@ import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { creationOf } from '../../adapters/chain/code-check.ts';
 import type { ConnectedNetwork } from '../../adapters/chain/connect.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
@@ -48,7 +48,7 @@ export async function handOver(home: string, keys: { decisionKey: Hex; treasuryK
  * Passes control of the validators and the treasury to the contract `Authorities`. Safe to repeat.
  * Only the first operator, whose `treasuryKey` deployed that contract, has this control. For other operators the function does nothing.
  */
-export const passPowers = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
+export const passPowers = withChainErrors(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
   const contract = network.authorities?.contract;
   assert(contract !== undefined, 'a hand-over needs authorities');
   const wallet = new Wallet(treasuryKey, provider);
@@ -69,7 +69,7 @@ export async function passValidators(provider: ChainProvider, operatorKey: Hex, 
 }
 
 /** Whether the list of authorities has changed, but the first operator still controls the validators or the treasury. */
-export const isHandOverPending = asking(async (provider: ChainProvider, network: Network): Promise<boolean> => {
+export const isHandOverPending = withChainErrors(async (provider: ChainProvider, network: Network): Promise<boolean> => {
   const { authorities, chain } = network;
   if (authorities === undefined) return false;
   if ((await createAuthoritiesReader(provider, authorities.contract, chain.confirmations).state()).networkFile === null) return false;

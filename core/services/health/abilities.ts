@@ -11,11 +11,11 @@ import type { CopyStatus } from '../../sharing/copies.ts';
 import type { AuthorityCard, Network, NetworkNode } from '../../sharing/network-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import type { Readiness } from '../../sharing/readiness.ts';
-import { type MemberStanding, median } from '../network/validator-survey.ts';
+import { median, type ValidatorHealth } from '../network/validator-survey.ts';
 import { type Problem, problems } from './problems.ts';
 import { type Attempt, loneNodeOf, type ReachFault, reachOfOther, reachOfOwn } from './reach.ts';
 
-type SurveyedValidator = Pick<MemberStanding, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
+type SurveyedValidator = Pick<ValidatorHealth, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
 export interface Endpoint {
   /** The key of the validator behind the endpoint. */

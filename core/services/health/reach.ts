@@ -37,16 +37,16 @@ export interface ReachFault {
 }
 
 export function reachOfOther({ url, answers, hasRunningValidators }: SeenNode): ReachFault | null {
-  return !answers && hasRunningValidators ? { kind: 'closed', problem: problems.portClosed(...placeOf(url)) } : null;
+  return !answers && hasRunningValidators ? { kind: 'closed', problem: problems.portClosed(...hostAndPortOf(url)) } : null;
 }
 
 export function reachOfOwn({ url, answers, hasRunningValidators }: SeenNode, attempts: readonly Attempt[]): ReachFault | null {
   if (!answers && !hasRunningValidators) return null;
   if (attempts.some(({ hasSucceeded }) => hasSucceeded))
-    return answers ? null : { kind: 'unseen', problem: problems.ownAddressClosed(...placeOf(url)) };
-  if (attempts.length === 0) return { kind: 'unconfirmed', problem: problems.reachUnconfirmed(...placeOf(url)) };
+    return answers ? null : { kind: 'unseen', problem: problems.ownAddressClosed(...hostAndPortOf(url)) };
+  if (attempts.length === 0) return { kind: 'unconfirmed', problem: problems.reachUnconfirmed(...hostAndPortOf(url)) };
   const companies = attempts.map(({ company }) => company).join(', ');
-  return { kind: 'closed', problem: problems.unreachable(...placeOf(url), companies) };
+  return { kind: 'closed', problem: problems.unreachable(...hostAndPortOf(url), companies) };
 }
 
 /** Returns the network's node if no other company takes part. */
@@ -62,11 +62,11 @@ export function outsideReachOf(url: string, reached: Reached | undefined, nowMs:
 }
 
 export function notReached(url: string): Problem {
-  return problems.notReached(...placeOf(url));
+  return problems.notReached(...hostAndPortOf(url));
 }
 
 /** Returns a URL's host and port for a message. The port is a string, because the app would format a number with thousands separators. */
-function placeOf(url: string): [host: string, port: string] {
+function hostAndPortOf(url: string): [host: string, port: string] {
   const { hostname, port, protocol } = new URL(url);
   return [bareHost(hostname), port || (protocol === 'https:' ? '443' : '80')];
 }

@@ -22,7 +22,10 @@ export const postedChange = z.object({
 export type PostedChange = z.infer<typeof postedChange>;
 
 export function webhookBody(url: string, sender: string, changes: readonly PostedChange[]): object {
-  const lines = [`Vouchsafe, ${plain(sender, SENDER_LENGTH_MAX)}`, ...changes.map((change) => plain(lineOf(change), LINE_LENGTH_MAX))];
+  const lines = [
+    `Vouchsafe, ${sanitize(sender, SENDER_LENGTH_MAX)}`,
+    ...changes.map((change) => sanitize(lineOf(change), LINE_LENGTH_MAX)),
+  ];
   const text = lines.join('\n');
   const isAt = (...domains: string[]) => domains.some((domain) => `.${URL.parse(url)?.hostname}`.endsWith(`.${domain}`));
   if (isAt('discord.com', 'discordapp.com')) return { content: text };
@@ -41,7 +44,7 @@ export function lineOf({ time, kind, name, state, why, remedy }: PostedChange): 
  * Sanitises and shortens a text for a chat.
  * The text can contain names that other members chose, which must not be able to mention people or disguise a link.
  */
-function plain(text: string, lengthMax: number): string {
+function sanitize(text: string, lengthMax: number): string {
   const safe = visibleLine(text)
     .replaceAll('<', '‹')
     .replaceAll('>', '›')

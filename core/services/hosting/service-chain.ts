@@ -26,7 +26,7 @@ export interface Freshness {
 
 export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(): Promise<unknown> }): Freshness {
   const waitFor = (block: Promise<unknown>) =>
-    inTime(block, chainHalted).catch((error: unknown) => {
+    withTimeout(block, chainHalted).catch((error: unknown) => {
       throw isAppError(error) && error.data.halted === true ? chainHalted() : error;
     });
   return { recentBlock: () => waitFor(follower.fresh()), newBlock: () => waitFor(follower.freshFromNow()) };
@@ -38,10 +38,10 @@ export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(
  */
 export function serviceChainReader(index: ChainIndex): ChainReader {
   const reader = indexedChainReader(index);
-  return { ...reader, entity: (pseudonym) => inTime(reader.entity(pseudonym), stillReading) };
+  return { ...reader, entity: (pseudonym) => withTimeout(reader.entity(pseudonym), stillReading) };
 }
 
-function inTime<Result>(work: Promise<Result>, refusal: () => AppError): Promise<Result> {
+function withTimeout<Result>(work: Promise<Result>, refusal: () => AppError): Promise<Result> {
   const late = Promise.withResolvers<never>();
   const timer = setResponseTimeout(() => late.reject(refusal()), WAIT_MS);
   return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));

@@ -38,7 +38,7 @@ const listen = z.strictObject({
     .optional(),
 });
 /** The listen address in `service.json`. */
-export type ServicePlace = z.infer<typeof listen>;
+export type ListenSettings = z.infer<typeof listen>;
 const serviceSchema = z.discriminatedUnion('service', [
   z.strictObject({
     version: z.literal(1),

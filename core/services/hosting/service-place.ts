@@ -5,9 +5,9 @@ import { AppError } from '../../base/app-error.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { isDialable, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { ServicePlace } from './service-description.ts';
+import type { ListenSettings } from './service-description.ts';
 
-export interface PlacePlan {
+export interface ListenPlan {
   readonly port: number;
   /**
    * The host name under which other machines reach the service.
@@ -20,7 +20,7 @@ export interface PlacePlan {
  * Returns the service's listen address. If the port or the host is invalid, throws an AppError with the error code `code`.
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`
  */
-export function placeOf({ port, reach }: PlacePlan, code: ErrorCode): ServicePlace {
+export function listenSettingsOf({ port, reach }: ListenPlan, code: ErrorCode): ListenSettings {
   const invalid = (what: Sentence) =>
     new AppError(code, { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
   if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);

@@ -36,7 +36,7 @@ import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyKeyFiles } from '../ceremony/key-copies.ts';
 import { isNode } from '../company/node-folder.ts';
 import { freshnessOf, serviceChainReader } from '../hosting/service-chain.ts';
-import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from '../hosting/service-description.ts';
+import { type ListenSettings, readServiceDescription, type ServiceDescription, type ServiceName } from '../hosting/service-description.ts';
 import { artifactsOf } from '../network/folders.ts';
 import { FOLLOW_MS, FollowedNetwork } from '../network/followed-network.ts';
 import { trustIn } from '../network/home-trust.ts';
@@ -139,7 +139,7 @@ export async function startOpened(
   }
 }
 
-function routeToLocalPort(home: string, { front }: ServicePlace, stopped: AbortSignal): void {
+function routeToLocalPort(home: string, { front }: ListenSettings, stopped: AbortSignal): void {
   if (front?.localPort === undefined) return;
   const origins = front.urls.map((url) => new URL(url).origin);
   const remove = addLocalRoute(home, async (origin) => (origins.includes(origin) ? front.localPort : undefined));
@@ -196,7 +196,7 @@ async function startOrderingValidator(
         gate,
         blocks,
         verify: shared,
-        onEvent: (event) => log({ event: event.kind, data: loggedOf(event) }),
+        onEvent: (event) => log({ event: event.kind, data: logFieldsOf(event) }),
       });
     },
   };
@@ -210,14 +210,14 @@ async function startOrderingValidator(
   };
 }
 
-async function listenAddress(place: ServicePlace, { store, log, world }: ServiceContext): Promise<ListenAddress> {
-  const { host, port, publicHosts, front } = place;
-  const tls = place.tls === 'sealed' ? await servedCertificate(store, log, world) : place.tls;
+async function listenAddress(settings: ListenSettings, { store, log, world }: ServiceContext): Promise<ListenAddress> {
+  const { host, port, publicHosts, front } = settings;
+  const tls = settings.tls === 'sealed' ? await servedCertificate(store, log, world) : settings.tls;
   return { host, port, front, ...(publicHosts && { publicHosts }), ...(tls && { tls }) };
 }
 
 /** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
-function loggedOf(event: OrderingEvent): Record<string, string | number> {
+function logFieldsOf(event: OrderingEvent): Record<string, string | number> {
   if (event.kind !== 'misbehaviour') return { ...event };
   return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
 }

@@ -4,7 +4,7 @@
  * An operator runs these checks before proposing the change, and each company's authority runs them before signing it.
  */
 import { providerOf } from '../../adapters/chain/connect.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
@@ -100,7 +100,7 @@ async function requireClosedNode(network: Network, rpcUrls: readonly string[]): 
   if (found === null) refuseChange(say`The chain node at ${endpoints.join(', ')} does not answer, or is still catching up with the chain.`);
 }
 
-const hasGenesisOf = asking(
+const hasGenesisOf = withChainErrors(
   async (provider: ChainProvider, { chain }: Network) =>
     chain.genesisHash !== null && (await provider.getBlock(0))?.hash === chain.genesisHash,
 );

@@ -24,7 +24,7 @@ interface TestOptions {
 }
 
 /** One kind of service (authorities, storage nodes or chain nodes), and how many of them must be reachable. */
-interface Part {
+interface ServiceGroup {
   readonly hosts: readonly ProbedHost[];
   readonly needed: number;
 }
@@ -34,16 +34,16 @@ interface Part {
  */
 export async function testConnection(network: Network, options: TestOptions = {}): Promise<ConnectionTestView> {
   const { clock = systemClock, timeoutMs = TIMEOUT_MS } = options;
-  const parts = partsOf(network);
+  const groups = serviceGroupsOf(network);
   const ended = new AbortController();
   const { signal } = ended;
   setMaxListeners(0, signal);
   const outcomes = new Map<string, ConnectionFault | null>();
-  const lacking = () => parts.filter(({ hosts, needed }) => hosts.filter((host) => outcomes.get(originOf(host)) === null).length < needed);
+  const lacking = () => groups.filter(({ hosts, needed }) => hosts.filter((host) => outcomes.get(originOf(host)) === null).length < needed);
   const passed = Promise.withResolvers<void>();
   // A node serves all its roles on one port, so each port gets one request.
   const ports = Map.groupBy(
-    parts.flatMap(({ hosts }) => hosts),
+    groups.flatMap(({ hosts }) => hosts),
     originOf,
   );
   const probes = [...ports].map(async ([origin, [host]]) => {
@@ -62,7 +62,7 @@ function originOf({ url }: Destination): string {
   return new URL(url).origin;
 }
 
-function partsOf(network: Network): Part[] {
+function serviceGroupsOf(network: Network): ServiceGroup[] {
   const service = ({ url, authority = network.authority }: Destination): ProbedHost => ({
     url: `${url.replace(/\/+$/, '')}/v1/info`,
     authority,
@@ -80,22 +80,22 @@ function partsOf(network: Network): Part[] {
 
 function describeProblem(fault: ConnectionFault, urls: readonly string[]): ConnectionProblemView {
   const { cause, reason, remedy } = fault;
-  const places = hostsAndPorts(urls).join(', ');
-  return { cause, why: say`The connection to ${places} fails: ${reason}.`, remedy, forIt: sentenceForIt(fault, places) };
+  const addresses = hostsAndPorts(urls).join(', ');
+  return { cause, why: say`The connection to ${addresses} fails: ${reason}.`, remedy, forIt: requestToItDepartment(fault, addresses) };
 }
 
-function sentenceForIt({ cause, reason }: ConnectionFault, places: string): Sentence | null {
+function requestToItDepartment({ cause, reason }: ConnectionFault, addresses: string): Sentence | null {
   switch (cause) {
     case 'name-lookup':
-      return say`Please let my computer look up (DNS) and reach ${places}, or tell me which web proxy to use.`;
+      return say`Please let my computer look up (DNS) and reach ${addresses}, or tell me which web proxy to use.`;
     case 'blocked-port':
-      return say`Please allow outgoing TCP connections from my computer to ${places}, or tell me which web proxy to use.`;
+      return say`Please allow outgoing TCP connections from my computer to ${addresses}, or tell me which web proxy to use.`;
     case 'web-proxy':
-      return say`Please let my computer open HTTPS connections to ${places} through the web proxy; at present, ${reason}.`;
+      return say`Please let my computer open HTTPS connections to ${addresses} through the web proxy; at present, ${reason}.`;
     case 'inspected-tls':
-      return say`Please exempt ${places} from TLS inspection, because the program Vouchsafe checks that server's own certificate.`;
+      return say`Please exempt ${addresses} from TLS inspection, because the program Vouchsafe checks that server's own certificate.`;
     case 'wrong-clock':
-      return say`Please synchronise my computer's clock (NTP), because it differs from that of ${places} by more than five minutes.`;
+      return say`Please synchronise my computer's clock (NTP), because it differs from that of ${addresses} by more than five minutes.`;
     case 'server':
       return null;
   }

@@ -7,13 +7,13 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { Task } from '../scheduler/task.ts';
-import { type Asking, type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
+import { type HeldNetwork, type NetworkLookupOptions, networkIn, renewNetworkFile } from './renewal.ts';
 
 /** The interval at which a service looks for a newer network file. */
 export const FOLLOW_MS = 10_000;
 
 /** How the service reads the chain. */
-type Reading = Pick<Asking, 'rpcUrl' | 'access'>;
+type Reading = Pick<NetworkLookupOptions, 'rpcUrl' | 'access'>;
 
 export class FollowedNetwork {
   /** Called after each newer file. */

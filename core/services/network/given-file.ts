@@ -12,7 +12,7 @@ import { type Network, networkFileHash } from '../../sharing/network-file.ts';
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
 import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { trustIn } from './home-trust.ts';
-import { type Asking, adoptNetworkFile, currentHash, firstServed, type HeldNetwork, namedHash } from './renewal.ts';
+import { adoptNetworkFile, currentHash, firstServed, type HeldNetwork, type NetworkLookupOptions, namedHash } from './renewal.ts';
 
 /**
  * Stores the network's current file in the home, and returns it. Returns undefined if the home has `given` already.
@@ -22,7 +22,7 @@ export async function adoptGivenFile(
   home: string,
   known: HeldNetwork,
   given: HeldNetwork,
-  options: Asking,
+  options: NetworkLookupOptions,
 ): Promise<HeldNetwork | undefined> {
   if (given.text === known.text) return undefined;
   requireSuccessor(known, given);
@@ -43,20 +43,20 @@ function requireSuccessor(known: HeldNetwork, { network }: HeldNetwork): void {
   if (network.serial === known.network.serial || !keepsContracts(known, network)) throw notApproved();
 }
 
-async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
-  const named = await hashAtNewAddress(known, given, asking);
-  asking.signal?.throwIfAborted();
-  if (named === undefined) throw unconfirmed(given.network);
-  if (named === networkFileHash(given.text)) return given;
+async function approvedFile(known: HeldNetwork, given: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork> {
+  const approvedHash = await hashAtNewAddress(known, given, lookupOptions);
+  lookupOptions.signal?.throwIfAborted();
+  if (approvedHash === undefined) throw unconfirmed(given.network);
+  if (approvedHash === networkFileHash(given.text)) return given;
   const authorities = known.network.authorities?.members ?? [];
   // Until the network's creator hands control over to the authorities, the chain stores no hash, and the operator's signature alone makes a
   // file valid.
-  if (named === null && authorities.length <= 1 && mayReplace(known, given)) return given;
+  if (approvedHash === null && authorities.length <= 1 && mayReplace(known, given)) return given;
   // The network may have changed again since the operator sent the file.
   // Look for that later file only if a known key signed the supplied one.
   const isGenuine = given.signer === known.signer || authorities.some(({ requestKey }) => requestKey === given.signer);
-  if (named === null || !isGenuine) throw notApproved();
-  const later = await firstServed(({ text }) => networkFileHash(text) === named, given.network, asking);
+  if (approvedHash === null || !isGenuine) throw notApproved();
+  const later = await firstServed(({ text }) => networkFileHash(text) === approvedHash, given.network, lookupOptions);
   if (later === undefined || later.network.serial <= given.network.serial || !keepsContracts(known, later.network)) throw notApproved();
   return later;
 }
@@ -65,18 +65,18 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Aski
  * Reads the approved file's hash from the chain at the supplied file's addresses.
  * `keepsContracts` must already have checked its address of the contract `Authorities`.
  */
-async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, asking: Asking): ReturnType<typeof namedHash> {
+async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, lookupOptions: NetworkLookupOptions): ReturnType<typeof namedHash> {
   const { authorities, chain } = given.network;
   const network = { ...known.network, authorities };
   // An external chain's responses cannot be verified, so trust its new nodes only under the same conditions as for a fetched file.
-  if (network.chain.genesisHash === null) return currentHash(known, network, { ...asking, stored: given });
+  if (network.chain.genesisHash === null) return currentHash(known, network, { ...lookupOptions, stored: given });
   if (given.network.closed || network.closed) {
-    const endorsed = await withEndorsedNodes(known.network, given.network, asking.signal);
-    return endorsed && namedHash({ ...endorsed, authorities }, asking);
+    const endorsed = await withEndorsedNodes(known.network, given.network, lookupOptions.signal);
+    return endorsed && namedHash({ ...endorsed, authorities }, lookupOptions);
   }
   // Ignore the file's pinned certificates, which are as unverified as its addresses.
   // On such a connection, responses must be proved even if the network has no checkpoint.
-  return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...asking, acceptsAnyCertificate: true });
+  return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...lookupOptions, acceptsAnyCertificate: true });
 }
 
 /** Wraps the record of verified blocks so that it is never written. The nodes of a forged file must leave no trace in the home. */

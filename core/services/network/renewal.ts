@@ -66,7 +66,7 @@ function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwor
   return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
-export interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'access' | 'log' | 'acceptsAnyCertificate'> {
+export interface NetworkLookupOptions extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'access' | 'log' | 'acceptsAnyCertificate'> {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
@@ -92,40 +92,49 @@ export async function renewedNetwork(home: string): Promise<HeldNetwork> {
  * Looks for a newer file, stores it in the home and returns it. Unreachable services are ignored.
  * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `NETWORK_FILE_NOT_APPROVED`
  */
-export async function renewNetworkFile(home: string, known: HeldNetwork, options: Asking = {}): Promise<HeldNetwork | undefined> {
-  const asking = { trust: trustIn(home), ...options };
+export async function renewNetworkFile(
+  home: string,
+  known: HeldNetwork,
+  options: NetworkLookupOptions = {},
+): Promise<HeldNetwork | undefined> {
+  const lookupOptions = { trust: trustIn(home), ...options };
   const latest = await withFallback(
-    asking,
+    lookupOptions,
     (limited) => latestFile(home, known, limited),
     (limited) => fileAfterCertificateError(home, known, limited),
   );
   if (latest === undefined || latest === known) return undefined;
-  return adoptNetworkFile(home, known, latest, asking);
+  return adoptNetworkFile(home, known, latest, lookupOptions);
 }
 
 /** Checks the contracts of an approved file, and stores it. @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH` */
-export async function adoptNetworkFile(home: string, known: HeldNetwork, approved: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
+export async function adoptNetworkFile(
+  home: string,
+  known: HeldNetwork,
+  approved: HeldNetwork,
+  lookupOptions: NetworkLookupOptions,
+): Promise<HeldNetwork> {
   const next = withOwnNode(approved, known.network.ownNode);
   // The validators switch to a new CA after the other services, so they may present either certificate.
   // This does not apply to a closed network, whose nodes switch before the file names their new certificate.
   const acceptsAnyCertificate = !next.network.closed && !isSameIssuer(next.network.authority, known.network.authority);
-  await requireKnownContracts(next.network, known.network, { ...asking, acceptsAnyCertificate });
-  await asking.onAccepted?.(next);
+  await requireKnownContracts(next.network, known.network, { ...lookupOptions, acceptsAnyCertificate });
+  await lookupOptions.onAccepted?.(next);
   await writeFileAtomically(join(home, networkFileName), utf8(next.text));
   return next;
 }
 
 /** Returns the file that the network uses now, even if it is older than `known`. @throws AppError `SERVICE_UNREACHABLE` */
-export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
+export async function fileInForce(known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork> {
   const { network } = known;
-  const named = await namedHash(network, asking);
-  if (named === networkFileHash(known.text) || network.markets.length === 0) return known;
-  if (named === null) {
+  const approvedHash = await namedHash(network, lookupOptions);
+  if (approvedHash === networkFileHash(known.text) || network.markets.length === 0) return known;
+  if (approvedHash === null) {
     // Ask only the authority, because any storage node could serve an old file with a valid signature.
-    const file = await networkAt(network.authorities?.members[0] ?? network.pkg, network, asking.signal);
+    const file = await networkAt(network.authorities?.members[0] ?? network.pkg, network, lookupOptions.signal);
     if (file?.signer === known.signer) return file;
   }
-  const approved = named && (await firstServed(({ text }) => networkFileHash(text) === named, network, asking));
+  const approved = approvedHash && (await firstServed(({ text }) => networkFileHash(text) === approvedHash, network, lookupOptions));
   if (approved) return approved;
   throw new AppError('SERVICE_UNREACHABLE', {
     what: 'No service has sent the file of the restored network.',
@@ -139,34 +148,39 @@ export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<H
  * These connections skip the certificate check, so they carry only the file and proofs from the chain, which are both verified as usual.
  * A closed chain needs an access token, so it is read only over checked connections.
  */
-async function fileAfterCertificateError(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+async function fileAfterCertificateError(
+  home: string,
+  known: HeldNetwork,
+  lookupOptions: NetworkLookupOptions,
+): Promise<HeldNetwork | undefined> {
   const { network } = known;
-  if (!(await isAnyUntrusted(certifiedUrls(network), network.authority, asking.signal))) return undefined;
+  if (!(await isAnyUntrusted(certifiedUrls(network), network.authority, lookupOptions.signal))) return undefined;
   const hasNewIssuer = (file: HeldNetwork) =>
     file.network.serial > network.serial && !isSameIssuer(file.network.authority, network.authority);
-  const unchecked = { ...asking, acceptsAnyCertificate: true };
+  const unchecked = { ...lookupOptions, acceptsAnyCertificate: true };
   // Ask the chain nodes only if such a file exists. Otherwise a hotel's login page would be treated as a dishonest node.
-  const stored = asking.stored && hasNewIssuer(asking.stored) ? asking.stored : await firstServed(hasNewIssuer, network, unchecked);
+  const stored =
+    lookupOptions.stored && hasNewIssuer(lookupOptions.stored) ? lookupOptions.stored : await firstServed(hasNewIssuer, network, unchecked);
   if (stored === undefined) return undefined;
   // Ignore the caller's short timeout, which could end every attempt, because nothing works without the new file.
   if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
   const endorsed = await withEndorsedNodes(network, network);
-  const named = endorsed && (await namedHash(endorsed, { ...asking, signal: undefined }));
-  return named === networkFileHash(stored.text) && keepsContracts(known, stored.network) ? stored : undefined;
+  const approvedHash = endorsed && (await namedHash(endorsed, { ...lookupOptions, signal: undefined }));
+  return approvedHash === networkFileHash(stored.text) && keepsContracts(known, stored.network) ? stored : undefined;
 }
 
 /** Returns the valid file, which may be `known` itself. Returns undefined if that file cannot be found out or fetched. */
-async function latestFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+async function latestFile(home: string, known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork | undefined> {
   const { network } = known;
-  const { stored = known } = asking;
+  const { stored = known } = lookupOptions;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
-  let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
+  let approvedHash = hasSeveral || lookupOptions.asksChain || lookupOptions.isPkg ? await currentHash(known, network, lookupOptions) : null;
   // With several authorities, the chain always stores the approved file's hash. But if a node lags behind, it may report no hash.
   // Do not fall back to checking the file's signer, because one operator's signature is not enough in such a network.
-  if (named === null && hasSeveral) return undefined;
+  if (approvedHash === null && hasSeveral) return undefined;
   let files = [stored];
-  if (named === null) {
-    if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, asking)));
+  if (approvedHash === null) {
+    if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, lookupOptions)));
     const isServed = files.length > 1;
     files = files.filter((file) => file.network.serial > network.serial && keepsContracts(known, file.network));
     if (files.length === 0) return isServed ? known : undefined;
@@ -174,17 +188,17 @@ async function latestFile(home: string, known: HeldNetwork, asking: Asking): Pro
     // The files are not verified yet. Only the address of the contract `Authorities` is taken from them,
     // and `keepsContracts` has checked that address.
     const authorities = files.find((file) => file.network.authorities)?.network.authorities;
-    named = await currentHash(known, { ...network, authorities }, asking);
-    if (named === null) return files.find((file) => mayReplace(known, file));
+    approvedHash = await currentHash(known, { ...network, authorities }, lookupOptions);
+    if (approvedHash === null) return files.find((file) => mayReplace(known, file));
   }
-  if (named === undefined) return undefined;
-  const isNamed = (file: HeldNetwork) => networkFileHash(file.text) === named;
+  if (approvedHash === undefined) return undefined;
+  const isNamed = (file: HeldNetwork) => networkFileHash(file.text) === approvedHash;
   if (isNamed(known)) return known;
   // Look for a local copy first. An operator's home has a copy of each file that the operator has proposed.
   // If the operator runs an authority, the subfolder `pkg` has a copy of each file whose hash that authority has signed.
-  const copy = (await storedNetworkFile(home, named)) ?? (await storedNetworkFile(join(home, 'pkg'), named));
+  const copy = (await storedNetworkFile(home, approvedHash)) ?? (await storedNetworkFile(join(home, 'pkg'), approvedHash));
   const text = files.find(isNamed)?.text ?? copy;
-  const next = text === undefined ? await firstServed(isNamed, network, asking) : { ...readNetworkFile(text), text };
+  const next = text === undefined ? await firstServed(isNamed, network, lookupOptions) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
   throw new AppError('NETWORK_FILE_NOT_APPROVED', {
     what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
@@ -197,7 +211,7 @@ async function latestFile(home: string, known: HeldNetwork, asking: Asking): Pro
  * Fetches the network file from the PKG. If the PKG supplies no file, fetches the file from every proxy.
  * The PKG is asked first, because a new market is unusable until the PKG knows that market.
  */
-async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertificate }: Asking): Promise<HeldNetwork[]> {
+async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertificate }: NetworkLookupOptions): Promise<HeldNetwork[]> {
   const ask = (service: Destination) => networkAt({ ...service, acceptsAnyCertificate }, network, signal);
   const ofPkg = isPkg ? null : await ask(network.authorities?.members[0] ?? network.pkg);
   const files = ofPkg === null ? await Promise.all(network.proxies.map(ask)) : [ofPkg];
@@ -208,22 +222,30 @@ async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertific
  * Reads the approved file's hash from the chain nodes that the known file lists.
  * If those nodes do not answer, also asks the nodes that a newer file lists.
  */
-export async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
-  if (asking.rpcUrl !== undefined) return namedHash(network, asking);
-  const askKnownNodes = (limited: Asking) => namedHash(network, limited);
-  const askNewerNodes = async (limited: Asking) => {
+export async function currentHash(
+  known: HeldNetwork,
+  network: Network,
+  lookupOptions: NetworkLookupOptions,
+): Promise<Hex | null | undefined> {
+  if (lookupOptions.rpcUrl !== undefined) return namedHash(network, lookupOptions);
+  const askKnownNodes = (limited: NetworkLookupOptions) => namedHash(network, limited);
+  const askNewerNodes = async (limited: NetworkLookupOptions) => {
     const newer = (await vouchedFile(known, limited))?.network;
     return newer && namedHash({ ...network, nodes: newer.nodes, chain: { ...network.chain, rpcUrls: newer.chain.rpcUrls } }, limited);
   };
-  return withFallback(asking, askKnownNodes, askNewerNodes);
+  return withFallback(lookupOptions, askKnownNodes, askNewerNodes);
 }
 
-type Lookup<Found> = (asking: Asking) => Promise<Found | undefined>;
+type Lookup<Found> = (lookupOptions: NetworkLookupOptions) => Promise<Found | undefined>;
 
 /** Starts `fallback` if `usual` finds nothing or is slow. Returns the first result, and cancels the other lookup. */
-async function withFallback<Found>(asking: Asking, usual: Lookup<Found>, fallback: Lookup<Found>): Promise<Found | undefined> {
+async function withFallback<Found>(
+  lookupOptions: NetworkLookupOptions,
+  usual: Lookup<Found>,
+  fallback: Lookup<Found>,
+): Promise<Found | undefined> {
   const done = new AbortController();
-  const limited = { ...asking, signal: AbortSignal.any([done.signal, ...(asking.signal ? [asking.signal] : [])]) };
+  const limited = { ...lookupOptions, signal: AbortSignal.any([done.signal, ...(lookupOptions.signal ? [lookupOptions.signal] : [])]) };
   try {
     const ofUsual = usual(limited);
     const early = await Promise.race([ofUsual, delay(HEAD_START_MS, undefined, { signal: done.signal })]);
@@ -240,15 +262,16 @@ async function withFallback<Found>(asking: Asking, usual: Lookup<Found>, fallbac
  * Asks the authorities in the known file for a newer file. If a majority of them serve the same newer file, returns that file.
  * If there is only one authority, the newer file must instead have the same signer as the known file.
  */
-async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+async function vouchedFile(known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const members = network.authorities?.members ?? [];
-  if (members.length <= 1) return [asking.stored ?? known, ...(await servedFiles(network, asking))].find((file) => mayReplace(known, file));
+  if (members.length <= 1)
+    return [lookupOptions.stored ?? known, ...(await servedFiles(network, lookupOptions))].find((file) => mayReplace(known, file));
   const texts: string[] = [];
   const agreed = Promise.withResolvers<HeldNetwork>();
   const asked = members.map(async (member) => {
     // Always check the TLS certificate here, because nothing else shows that the response comes from this authority.
-    const file = await networkAt(member, network, asking.signal);
+    const file = await networkAt(member, network, lookupOptions.signal);
     if (file === null || file.network.serial <= network.serial) return;
     texts.push(file.text);
     if (2 * texts.filter((text) => text === file.text).length > members.length) agreed.resolve(file);
@@ -260,7 +283,7 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
  * Returns the hash of the network file that the authorities have approved on the chain.
  * Returns null if they have approved none, and undefined if the chain does not answer.
  */
-export async function namedHash(network: Network, { signal, ...options }: Asking): Promise<Hex | null | undefined> {
+export async function namedHash(network: Network, { signal, ...options }: NetworkLookupOptions): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
   const provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
@@ -281,7 +304,7 @@ export async function namedHash(network: Network, { signal, ...options }: Asking
 export async function firstServed(
   isWanted: (file: HeldNetwork) => boolean,
   network: Network,
-  { signal, acceptsAnyCertificate }: Asking,
+  { signal, acceptsAnyCertificate }: NetworkLookupOptions,
 ): Promise<HeldNetwork | undefined> {
   const found = new AbortController();
   const services = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies];

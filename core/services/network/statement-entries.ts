@@ -14,7 +14,7 @@ import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import { orderIn } from '../../sharing/listings/order.ts';
 import type { Entry } from '../../sharing/settlement.ts';
 
-const described = z.object({
+const requestDescriptionSchema = z.object({
   title: z.string().catch(''),
   slots: z.array(z.object({ asks: z.string(), kind: z.string() })).catch([]),
 });
@@ -31,10 +31,10 @@ export function entryViews(index: ChainIndex, entries: readonly Entry<IndexedPay
   });
 }
 
-function describeRequest(words: string): Pick<EntryView, 'subject' | 'listingId'> {
-  const { title = '', slots = [] } = described.safeParse(tryParseJson(words)).data ?? {};
+function describeRequest(requestJson: string): Pick<EntryView, 'subject' | 'listingId'> {
+  const { title = '', slots = [] } = requestDescriptionSchema.safeParse(tryParseJson(requestJson)).data ?? {};
   const subject = title.trim() || slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ');
-  return { subject: visibleLine(subject.slice(0, 200)), listingId: orderIn(words)?.listing ?? null };
+  return { subject: visibleLine(subject.slice(0, 200)), listingId: orderIn(requestJson)?.listing ?? null };
 }
 
 /**

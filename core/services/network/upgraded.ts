@@ -11,8 +11,8 @@ export function tradesByVersion2({ network }: { readonly network: Network }): bo
 }
 
 /** Checks that the network has a version 2 market, which new trades need. @throws AppError `NETWORK_NOT_UPGRADED` */
-export function requireUpgraded(participant: { readonly network: Network }): void {
-  if (tradesByVersion2(participant)) return;
+export function requireUpgraded(openHome: { readonly network: Network }): void {
+  if (tradesByVersion2(openHome)) return;
   throw new AppError('NETWORK_NOT_UPGRADED', {
     what: 'This network has no market for new requests and offers yet.',
     consequence: 'Nothing was sent. Open trades continue.',

@@ -55,7 +55,7 @@ interface MemberPeer {
 }
 
 /** The status of one validator. */
-export interface MemberStanding {
+export interface ValidatorHealth {
   readonly key: Hex;
   /** The validator's JSON-RPC URL, or null if unknown. */
   readonly url: string | null;
@@ -93,7 +93,7 @@ export interface NetworkSurvey {
   readonly height: number;
   /** The index of the group that proposes blocks. */
   readonly primary: number;
-  readonly groups: readonly (readonly MemberStanding[])[];
+  readonly groups: readonly (readonly ValidatorHealth[])[];
   /** The allowed size of a group. */
   readonly groupMembersMin: number;
   readonly groupMembersMax: number;
@@ -154,7 +154,7 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
   return groups.length === 0 ? null : resilience.makesBlocks;
 }
 
-interface Asking {
+interface SurveyOptions {
   /** When the questions were sent. Each validator read its clock between then and `nowMs`. */
   readonly askedMs?: number;
   readonly nodes?: readonly { readonly validators: readonly Hex[] }[] | undefined;
@@ -168,7 +168,7 @@ export function surveyOf(
   members: readonly (readonly Hex[])[],
   asked: readonly AskedValidator[],
   nowMs: number,
-  { askedMs = nowMs, nodes = [] }: Asking = {},
+  { askedMs = nowMs, nodes = [] }: SurveyOptions = {},
 ): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
@@ -225,14 +225,18 @@ export function median(values: readonly number[]): number | undefined {
  * Returns the status report that covers a validator: its own, or one from a validator on the same computer.
  * One company's report never counts for another company's node.
  */
-function reporterOf(key: Hex, statuses: readonly ValidatorStatus[], nodes: NonNullable<Asking['nodes']>): ValidatorStatus | undefined {
+function reporterOf(
+  key: Hex,
+  statuses: readonly ValidatorStatus[],
+  nodes: NonNullable<SurveyOptions['nodes']>,
+): ValidatorStatus | undefined {
   const node = nodes.find(({ validators }) => validators.includes(key));
   const isNeighbour = (status: ValidatorStatus) =>
     node?.validators.includes(status.key) ?? status.colocated?.some((each) => each.key === key);
   return statuses.find((status) => status.key === key) ?? statuses.find(isNeighbour);
 }
 
-type Observed = Omit<MemberStanding, 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
+type Observed = Omit<ValidatorHealth, 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
 /**
  * Adds whether the validator can vote.
@@ -242,7 +246,7 @@ function withReport(
   observed: Observed,
   reporter: ValidatorStatus | undefined,
   clocks: { commonMs: number; errorMs: number },
-): MemberStanding {
+): ValidatorHealth {
   if (reporter === undefined || observed.state === 'unreachable')
     return { ...observed, blocker: null, isConfirmed: false, clockSkewSeconds: null };
   const reported = (reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key))?.cannotVote;
@@ -261,7 +265,7 @@ function withReport(
   };
 }
 
-interface Surroundings {
+interface ObservationContext {
   /** The status report that identifies the group's leader in the newest term. */
   readonly leads: VotingProgress | undefined;
   /** What the validator or its node reports. */
@@ -281,7 +285,7 @@ function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberSta
   return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }
 
-function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): Observed {
+function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings: ObservationContext): Observed {
   const { leads, progress, height, responding, seen, nowMs } = surroundings;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =

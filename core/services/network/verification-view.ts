@@ -23,7 +23,7 @@ export async function verificationOf(provider: ChainProvider): Promise<Verificat
   const { state, words } = status === undefined ? ofExternalChain(agreeing?.agreement ?? 1, provider.nodeCount) : ofOwnChain(status);
   const liars = (status?.liars ?? agreeing?.dissenters() ?? []).map(({ url, atMs }) => ({ url, atMs }));
   liars.sort((left, right) => right.atMs - left.atMs);
-  const summary = listed([words, ...liarWords(liars)], ' ');
+  const summary = listed([words, ...describeLiars(liars)], ' ');
   return { state, liars, summary, anchor: status?.height ?? null, conflict: [...(status?.fork?.blocks ?? [])] };
 }
 
@@ -70,7 +70,7 @@ function ofExternalChain(agreement: number, nodes: number): Finding {
   return { state: 'unverified', words: say`The network's answers are not verified. They come from a single node of an external chain.` };
 }
 
-function liarWords([latest, ...others]: VerificationView['liars']): Sentence[] {
+function describeLiars([latest, ...others]: VerificationView['liars']): Sentence[] {
   if (latest === undefined) return [];
   if (others.length === 0) return [say`The node at ${latest.url} gave a false answer, which was ignored.`];
   return [say`The node at ${latest.url} and ${others.length} more gave false answers, which were ignored.`];

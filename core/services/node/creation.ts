@@ -20,14 +20,14 @@ import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/ca
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { publicKeysOf } from '../authority/keys.ts';
 import { putJson, textIn } from '../company/files.ts';
-import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
+import { FORMER_ENDPOINTS_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
 import {
-  checkPlace,
+  checkEndpoint,
   defaultPorts,
   frontListenOf,
   hostnameOf,
   isPinned,
-  type NodePlace,
+  type NodeEndpoint,
   originOf,
   settingsInvalid,
 } from '../company/node-place.ts';
@@ -39,9 +39,9 @@ import { writeRoleFiles } from './role-files.ts';
 import { type PresentAuthority, portsInUse, presentAuthority } from './take-over.ts';
 
 /** An omitted setting keeps its value. The port 0 of a new node means any free port. */
-type PlaceOptions = { readonly [Name in keyof NodePlace]?: NodePlace[Name] | undefined };
+type EndpointOptions = { readonly [Name in keyof NodeEndpoint]?: NodeEndpoint[Name] | undefined };
 
-interface NodeOptions extends PlaceOptions {
+interface NodeOptions extends EndpointOptions {
   readonly home: string;
   readonly lock: DocumentLock;
   /** The company's name. */
@@ -79,7 +79,7 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   // When a local-only node first gets a host name, it needs a new port.
   // Members on this machine learn of the move through the former port, which has no TLS.
   const firstPort = known.place.host === undefined && options.host !== undefined ? usualPort(options) : undefined;
-  const place = await changedPlace(known.place, { ...options, port: options.port || firstPort }, known.founded);
+  const place = await changedEndpoint(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
   // Replace the root certificate only if the network lists it. A repeated move then keeps the new root that is waiting for approval.
@@ -88,7 +88,7 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   const { root, certificates } = withHost(stored, hostnameOf(place), outdated);
   const card = cardFor(place, known.card, root, await signerOf(options));
   const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
-  const moved = { ...known, place, card, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) };
+  const moved = { ...known, place, card, formerPlaces: formerPlaces.slice(0, FORMER_ENDPOINTS_MAX) };
   const save = async (settings: NodeSettings, served: Certificates) => {
     await withFront(options, (front) => front.save(certificatesDocument, served));
     return saveNode(home, settings);
@@ -100,7 +100,7 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
   const { home, lock } = options;
   const present = await presentAuthority(home, lock);
   const name = checkedName(options, present?.isSole && options.name !== undefined ? undefined : present?.name);
-  const { place, free } = await firstPlace(options, present);
+  const { place, free } = await initialEndpoint(options, present);
   const founded = options.isFounder ? { localPort: free.shift() as number, closesOldPorts: false } : undefined;
 
   const homes = await createHomes(home, lock, free);
@@ -112,14 +112,14 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
 }
 
 /** Chooses the host and ports of a new node, and returns further free ports for its services. Changes nothing. */
-export async function firstPlace(options: NodeOptions, present: PresentAuthority | undefined) {
+export async function initialEndpoint(options: NodeOptions, present: PresentAuthority | undefined) {
   const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
   const taken = [...(await portsInUse(options.home, false)), options.port, options.validatorPort, options.listen?.port];
   const free = (await freePorts(3 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
   const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
   const port = portFor(options.port, usualPort(options));
   const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
-  return { place: await changedPlace({ host, port, validatorPort }, options, undefined), free };
+  return { place: await changedEndpoint({ host, port, validatorPort }, options, undefined), free };
 }
 
 function usualPort({ reverseProxy }: NodeOptions): number {
@@ -129,11 +129,11 @@ function usualPort({ reverseProxy }: NodeOptions): number {
 async function correctNode(options: NodeOptions): Promise<NodeCard> {
   const known = await readNode(options.home);
   checkedName(options, known.card.authority.name);
-  const place = await changedPlace(known.place, options, known.founded);
+  const place = await changedEndpoint(known.place, options, known.founded);
   const founded =
     known.founded ?? (options.isFounder ? { localPort: await furtherPort(options.home, place), closesOldPorts: false } : undefined);
   if (canonicalize(place) === canonicalize(known.place) && founded === known.founded) return known.card;
-  const publicPart = (of: NodePlace) => [originOf(of), of.validatorPort, isPinned(of)].join();
+  const publicPart = (of: NodeEndpoint) => [originOf(of), of.validatorPort, isPinned(of)].join();
   if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
     throw settingsInvalid(
       say`The network knows this node at ${known.card.url}, with other settings.`,
@@ -143,13 +143,13 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
 }
 
 /** Returns a free port that is not configured for any of the node's stopped services. */
-async function furtherPort(home: string, place: NodePlace): Promise<number> {
+async function furtherPort(home: string, endpoint: NodeEndpoint): Promise<number> {
   const validators = await Promise.all(validatorHomes.map((name) => readServiceDescription(join(home, name))));
   const taken = [
     ...(await portsInUse(home, false)),
     ...validators.map(({ listen }) => listen.port),
-    frontListenOf(place).port,
-    place.validatorPort,
+    frontListenOf(endpoint).port,
+    endpoint.validatorPort,
   ];
   return (await freePorts(taken.length + 1)).find((port) => !taken.includes(port)) as number;
 }
@@ -170,10 +170,10 @@ export function checkedName(options: NodeOptions, present: string | undefined): 
   return name;
 }
 
-async function changedPlace(known: NodePlace, options: NodeOptions, founded: NodeSettings['founded']): Promise<NodePlace> {
+async function changedEndpoint(known: NodeEndpoint, options: NodeOptions, founded: NodeSettings['founded']): Promise<NodeEndpoint> {
   const host = options.host === undefined ? known.host : bareHost(options.host.toLowerCase());
   const kept = options.direct ? undefined : known;
-  const place = {
+  const endpoint = {
     host,
     port: options.port || known.port,
     validatorPort: options.validatorPort || known.validatorPort,
@@ -182,11 +182,11 @@ async function changedPlace(known: NodePlace, options: NodeOptions, founded: Nod
     // A certificate is valid only for its host.
     tls: options.tls ?? (host === known.host ? kept?.tls : undefined),
   };
-  checkPlace(place);
+  checkEndpoint(endpoint);
   const used = await portsInUse(options.home, founded !== undefined || options.isFounder === true);
-  const taken = [...used, founded?.localPort].find((port) => port === frontListenOf(place).port || port === place.validatorPort);
+  const taken = [...used, founded?.localPort].find((port) => port === frontListenOf(endpoint).port || port === endpoint.validatorPort);
   if (taken !== undefined) throw settingsInvalid(say`A service in ${options.home} already uses port ${String(taken)}.`);
-  return place;
+  return endpoint;
 }
 
 /** Saves the settings, with a newly signed card for their address. */
@@ -204,18 +204,18 @@ function withFront<Result>({ home, lock }: NodeOptions, work: (front: Documents)
   return withDocuments(HomeStore.openBesideService(join(home, 'front'), lock), work);
 }
 
-function cardFor(place: NodePlace, keys: NodeKeys, root: NetworkAuthority, signer: RequestKey): NodeCard {
-  const url = originOf(place);
+function cardFor(endpoint: NodeEndpoint, keys: NodeKeys, root: NetworkAuthority, signer: RequestKey): NodeCard {
+  const url = originOf(endpoint);
   const urls = nodeUrls(url);
-  const host = bareHost(hostnameOf(place));
-  const authority = isPinned(place) ? root : undefined;
+  const host = bareHost(hostnameOf(endpoint));
+  const authority = isPinned(endpoint) ? root : undefined;
   const content = {
     version: 1 as const,
     url,
     authority: { ...keys.authority, url: urls.authority, authority },
     operatorAccount: keys.operatorAccount,
     storage: keys.storage.map((entry, position) => ({ ...entry, url: urls.storage(position), authority })),
-    validators: keys.validators.map((entry) => ({ ...entry, host, port: place.validatorPort })),
+    validators: keys.validators.map((entry) => ({ ...entry, host, port: endpoint.validatorPort })),
   };
   return signNodeCard(content, signer);
 }

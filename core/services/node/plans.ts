@@ -26,7 +26,7 @@ const RESTART_MS = 60_000;
 /** How long to retry a proposal. An authority restarts soon after its node's first start, to read the chain from its own validator. */
 const START_MS = 15_000;
 
-interface Proposing {
+interface ProposalOptions {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Confirms that members with an older release, which does not support nodes, may lose their last chain endpoint. */
@@ -34,7 +34,7 @@ interface Proposing {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface NodeChange extends Proposing {
+interface NodeChange extends ProposalOptions {
   /** The addresses of joining nodes, and of nodes with new keys or a new address. */
   readonly add?: readonly string[] | undefined;
   /**
@@ -73,7 +73,7 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
  * Gives the running node a new address, and proposes it to the network. A failure leaves the node as it was. Safe to repeat.
  * @throws AppError as {@link proposePlan}
  */
-export async function proposeMove(move: Proposing & Parameters<typeof prepareMove>[0]): Promise<PlanProgress | null> {
+export async function proposeMove(move: ProposalOptions & Parameters<typeof prepareMove>[0]): Promise<PlanProgress | null> {
   const { home, locksOutOlderMembers = false, signal } = move;
   await joinedNode(home);
   const { card, apply, undo } = await prepareMove(move);

@@ -2,11 +2,11 @@
 import { hostToBind, listenFailureOf } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { frontListenOf, type NodePlace } from '../company/node-place.ts';
+import { frontListenOf, type NodeEndpoint } from '../company/node-place.ts';
 
 /** Returns the error that opening the port would cause, or null if the port can be opened. */
-export async function portRefusal(place: NodePlace): Promise<AppError | null> {
-  const { host, port } = frontListenOf(place);
+export async function portRefusal(endpoint: NodeEndpoint): Promise<AppError | null> {
+  const { host, port } = frontListenOf(endpoint);
   const reason = await listenFailureOf(await hostToBind(host, port), port);
   if (reason === null) return null;
   const number = String(port);

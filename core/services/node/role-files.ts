@@ -12,16 +12,16 @@ import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { dutiesIn, readChainState } from '../company/duties.ts';
 import { putJson, textIn } from '../company/files.ts';
 import { endpointHome, foundedFile, foundersValidators, type NodeSettings, validatorHomes } from '../company/node-folder.ts';
-import { LOOPBACK, listenHostOf, nodePlaceSchema, originOf } from '../company/node-place.ts';
+import { LOOPBACK, listenHostOf, nodeEndpointSchema, originOf } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
 
 export const frontFile = 'front/front.json';
 export const frontSchema = z.strictObject({
   /** The node's current address, followed by its former ones. */
-  places: z.array(nodePlaceSchema).min(1),
+  places: z.array(nodeEndpointSchema).min(1),
   routes: z.strictObject({ authority: z.string(), storage: z.array(z.string()), chain: z.string() }),
   card: nodeCardSchema,
-  localPort: nodePlaceSchema.shape.port.optional(),
+  localPort: nodeEndpointSchema.shape.port.optional(),
 });
 
 /** Updates the settings files of all roles. Writes only the files whose content differs. */

@@ -63,7 +63,7 @@ export class CeremonyOperator {
   async begin({ file: path, isRehearsal = false }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
     const { network } = await renewedNetwork(this.#home);
     requireUpgraded({ network });
-    const powers = path === undefined ? null : await measured(path);
+    const powers = path === undefined ? null : await measureCeremonyFile(path);
     if ((await this.#hosted(network)) === null && path !== undefined && powers !== null)
       await this.#host.upload((await this.#host.post('token', tokenSchema)).token, [{ ...powers, path }], watch);
     await this.#host.complete('begin', { powers, isRehearsal }, watch);
@@ -125,7 +125,7 @@ export class CeremonyOperator {
 }
 
 /** Returns the hash and size of a ceremony's file. @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */
-export async function measured(path: string): Promise<CeremonyFile> {
+export async function measureCeremonyFile(path: string): Promise<CeremonyFile> {
   const handle = await openForReading(path);
   const facts = await handle.stat().finally(() => handle.close());
   if (!facts.isFile() || facts.size === 0 || facts.size > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();

@@ -18,7 +18,7 @@ import { fileInvalid, nodesTooOld } from '../ceremony/errors.ts';
 import { during } from '../ceremony/workspace.ts';
 import { ownNodeCard } from '../company/node-folder.ts';
 import { companyNetwork } from '../network/renewal.ts';
-import { measured } from './ceremony.ts';
+import { measureCeremonyFile } from './ceremony.ts';
 
 /**
  * Proposes the ceremony, and returns its progress. Returns null if the current companies have already held one. Safe to repeat.
@@ -67,7 +67,7 @@ async function requireNodes(home: string): Promise<void> {
 }
 
 async function publicFileAt(path: string, watch: CeremonyWatch): Promise<ArtifactFile> {
-  const file = await measured(path);
+  const file = await measureCeremonyFile(path);
   const { isPublic } = await checkPowers({ powers: path }, during(watch, say`Checking phase 1`));
   if (!isPublic) throw fileInvalid(say`This phase 1 file comes from another ceremony. It is not a public file.`);
   return { ...file, path };

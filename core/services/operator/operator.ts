@@ -9,7 +9,7 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { providerOf } from '../../adapters/chain/connect.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
@@ -60,7 +60,7 @@ export type Member = OperatedApplication & { readonly addresses: readonly Hex[] 
  * After the hand-over, in which the network's creator passes control to the companies' authorities, `fund`, `changeValidators` and a
  * revocation need the approval of a majority of those authorities. Until that majority has approved, they throw `AUTHORITIES_WAITING`.
  */
-export type NetworkOperator = ReturnType<typeof operate>;
+export type NetworkOperator = ReturnType<typeof createNetworkOperator>;
 
 /** Connects to the company's authority, even if it has not joined a network yet. It does not lock the operator's home. */
 export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
@@ -71,14 +71,14 @@ export async function openOwnAuthority(home: string, lock: DocumentLock): Promis
 export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
   const store = await openOperatorHome(home, lock);
   try {
-    return operate(store, await openOperatorKeys(store), network, await ownDestination(home, network));
+    return createNetworkOperator(store, await openOperatorKeys(store), network, await ownDestination(home, network));
   } catch (error) {
     await store.close();
     throw error;
   }
 }
 
-function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination) {
+function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination) {
   const trust = trustIn(store.folder);
   const provider = providerOf(network, { trust });
   // Blocks never change, so queries for blocks can be sent in batches.
@@ -100,7 +100,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   };
 
   return {
-    ...booksOf(network, { index, powers, authority, members }),
+    ...createBookkeeping(network, { index, powers, authority, members }),
     /** The company's own authority, which stores the proposals that need approval. */
     authority,
     ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
@@ -120,9 +120,9 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
     },
     revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
     /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
-    judge: (offerId: bigint, decide: boolean) => answered(() => pkg.judgement(signer, offerId, decide)),
+    judge: (offerId: bigint, decide: boolean) => pollForResult(() => pkg.judgement(signer, offerId, decide)),
     /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
-    compare: (datasets: readonly [Hex, Hex]) => answered(() => pkg.comparison(signer, datasets)),
+    compare: (datasets: readonly [Hex, Hex]) => pollForResult(() => pkg.comparison(signer, datasets)),
     /**
      * Sends coins from the treasury and waits until they have arrived.
      * `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent.
@@ -157,7 +157,7 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
 }
 
 /** Creates the operator's bookkeeping: the starting coins of new members, and the monthly statements. */
-function booksOf(
+function createBookkeeping(
   network: Network,
   parts: { index: ChainIndex; powers: OperatorPowers; authority: AuthorityOperatorClient; members(): Promise<Member[]> },
 ) {
@@ -215,7 +215,7 @@ async function changeValidators(
   return askValidators(provider, network);
 }
 
-const blocksBelow = asking(async (provider: ChainProvider, before: number | null, count: number) => {
+const blocksBelow = withChainErrors(async (provider: ChainProvider, before: number | null, count: number) => {
   const newest = before === null ? await provider.getBlockNumber() : before - 1;
   const numbers = Array.from({ length: Math.max(0, Math.min(count, newest + 1)) }, (_, position) => newest - position);
   const blocks = await Promise.all(numbers.map((number) => provider.getBlock(number)));
@@ -240,6 +240,6 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 }
 
 /** Polls until the answer is not null. */
-function answered<Result>(ask: () => Promise<Result | null>): Promise<Result> {
+function pollForResult<Result>(ask: () => Promise<Result | null>): Promise<Result> {
   return poll(async () => (await ask()) ?? undefined, { everyMs: JUDGEMENT_POLL_MS });
 }

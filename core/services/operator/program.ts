@@ -33,7 +33,7 @@ import { routeToOwnNode } from '../company/own-port.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { companyNetwork, networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
-import { viewOfProposal, withReason } from './proposals.ts';
+import { describeProposalForOperator, withReason } from './proposals.ts';
 import { webhookAt } from './webhook.ts';
 
 const BLOCKS_PER_PAGE = 50;
@@ -325,9 +325,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
       return changed;
     },
-    'ownNetwork.proposals': async () => (await (await ownAuthority()).history()).map(viewOfProposal),
+    'ownNetwork.proposals': async () => (await (await ownAuthority()).history()).map(describeProposalForOperator),
     'ownNetwork.decideProposal': async ({ id, outcome, reason }) =>
-      viewOfProposal(await (await ownAuthority()).decide(id as Hex, outcome, reason)),
+      describeProposalForOperator(await (await ownAuthority()).decide(id as Hex, outcome, reason)),
 
     'ownNetwork.ceremony': async () => (await findCeremony((await networkIn(home)).network))?.open ?? null,
     'ownNetwork.beginCeremony': ({ path, isRehearsal = false }, context) =>

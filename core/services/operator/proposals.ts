@@ -9,7 +9,7 @@ import { type LocalizedText, say } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
 import type { Approval } from '../../sharing/authorities/approvals.ts';
 
-export function viewOfProposal(approval: Approval): ProposalView {
+export function describeProposalForOperator(approval: Approval): ProposalView {
   const { id, words, proposer, signed, needed, untilMs, state, outcome, comments = [], awaited = [] } = approval;
   const remarks: LocalizedText[] = outcome === undefined ? [] : [outcome];
   // Quote another company's text as JSON, so that it cannot be mistaken for a statement of this program.

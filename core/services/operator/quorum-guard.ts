@@ -6,14 +6,14 @@ import { AppError } from '../../base/app-error.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';
 import type { ValidatorList } from '../../ledger/validators.ts';
-import type { MemberStanding } from '../network/validator-survey.ts';
+import type { ValidatorHealth } from '../network/validator-survey.ts';
 
 /**
  * Checks that the validators which form a quorum now still form one after the change. A new validator does not count, because it may fail.
  * The check is skipped if too few validators can be reached before the change.
  */
 export function requireBlocksAfter(
-  members: readonly Pick<MemberStanding, 'key' | 'state'>[],
+  members: readonly Pick<ValidatorHealth, 'key' | 'state'>[],
   present: ValidatorList,
   changed: ValidatorList,
   change: ValidatorChange,

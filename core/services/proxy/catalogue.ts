@@ -10,8 +10,8 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
 import {
+  type CatalogueDeployment,
   type CataloguePage,
-  type CataloguePlace,
   type Entry,
   entrySchema,
   isEntrySigned,
@@ -43,7 +43,7 @@ export interface CatalogueLimits {
 export interface CatalogueStore {
   readonly database: DatabaseSync;
   readonly chain: ChainReader;
-  readonly network: CataloguePlace;
+  readonly network: CatalogueDeployment;
   readonly limits: CatalogueLimits;
   /** Throws if the owner has deleted the dataset. */
   readonly requireKept: (datasetId: Hex) => void;
@@ -126,9 +126,9 @@ export async function isOwnersEntry({ chain, network }: CatalogueStore, entry: E
  */
 async function entryIn(options: CatalogueStore & Authenticators, request: FastifyRequest): Promise<Entry> {
   const entry = readJsonBody(bodyBytes(request), entrySchema);
-  const takesBack = entry.words === '';
-  const { pseudonym } = await (takesBack ? options.authenticateParty : options.authenticateOwner)(request);
-  if ((takesBack || pseudonym === entry.owner) && (await isOwnersEntry(options, entry))) return entry;
+  const isWithdrawal = entry.words === '';
+  const { pseudonym } = await (isWithdrawal ? options.authenticateParty : options.authenticateOwner)(request);
+  if ((isWithdrawal || pseudonym === entry.owner) && (await isOwnersEntry(options, entry))) return entry;
   throw new AppError('PROXY_NOT_THE_OWNER', {
     what: 'The entry does not come from the owner of a recorded dataset.',
     consequence: 'Nothing was changed.',

@@ -16,7 +16,7 @@ import { marketProxy, readNetworkFile } from '../../sharing/network-file.ts';
 import { keySources } from '../ceremony/hosts.ts';
 import { closing, openNewHome } from '../hosting/open-home.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
-import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
+import { type ListenPlan, listenSettingsOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
 import { renewedNetwork } from '../network/renewal.ts';
 import { requireUpgraded } from '../network/upgraded.ts';
@@ -39,7 +39,7 @@ const sealedFiles = ['home-key', 'proxy-keys', 'proxy-account', 'certificate'].m
 /** The files that {@link createProxy} writes before it writes `service.json`. */
 const unfinishedFiles = [...sealedFiles, 'network.json', 'proxy.json', 'artifacts'];
 
-interface ProxyPlan extends PlacePlan {
+interface ProxyPlan extends ListenPlan {
   readonly home: string;
   readonly lock: DocumentLock;
   /** The text of the network file. */
@@ -53,7 +53,7 @@ interface ProxyPlan extends PlacePlan {
 export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const { home, lock, networkFile } = plan;
   const known = readNetworkFile(networkFile);
-  const listen = placeOf(plan, 'PROXY_PLAN_INVALID');
+  const listen = listenSettingsOf(plan, 'PROXY_PLAN_INVALID');
   return closing(await openNewHome(home, lock, unfinishedFiles), async (store) => {
     await writeFileAtomically(join(home, 'network.json'), utf8(networkFile));
     const { network } = await renewedNetwork(home);

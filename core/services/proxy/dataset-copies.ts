@@ -14,7 +14,7 @@ import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { ChainDataRecord, ChainReader } from '../../sharing/chain-reader.ts';
 import { downloadTimeoutMs } from '../../sharing/proxy-messages.ts';
 import { isDeletionMark } from '../../sharing/trade/deletion.ts';
-import { type RecordPlace, readHeader } from '../../sharing/trade/header-check.ts';
+import { type RecordDeployment, readHeader } from '../../sharing/trade/header-check.ts';
 import type { CopyKind, Peer } from './copier.ts';
 import type { DamagedFiles, HeldFile } from './damaged-files.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
@@ -25,7 +25,7 @@ import type { ProxyUploads } from './uploads.ts';
 export interface DatasetCopyOptions {
   readonly home: string;
   readonly engine: PairingEngine;
-  readonly network: RecordPlace;
+  readonly network: RecordDeployment;
   readonly chain: ChainReader;
   readonly headers: ProxyHeaders;
   readonly uploads: ProxyUploads;

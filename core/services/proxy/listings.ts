@@ -18,7 +18,7 @@ import {
   type SignedListing,
 } from '../../sharing/listings/listing.ts';
 import { versionsRequestSchema } from '../../sharing/listings/version-numbers.ts';
-import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
+import type { CatalogueDeployment } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import type { Authenticators, CatalogueLimits } from './catalogue.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
@@ -43,7 +43,7 @@ const VERSIONS_EACH = 4;
 
 export interface ListingStore {
   readonly database: DatabaseSync;
-  readonly network: CataloguePlace;
+  readonly network: CatalogueDeployment;
   readonly limits: CatalogueLimits & PreviewLimits;
 }
 

@@ -25,7 +25,7 @@ import {
 } from '../../sharing/mailboxes/letter.ts';
 import { GUEST_BOX_BYTES_MAX, LETTER_OVERHEAD_BYTES, MAILBOXES_MAX } from '../../sharing/mailboxes/limits.ts';
 import { guestBytes, isNewer, requireAdmitted, stateOf, withLetter } from '../../sharing/mailboxes/slots.ts';
-import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
+import type { CatalogueDeployment } from '../../sharing/trade/catalogue.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { CopyKind } from './copier.ts';
 
@@ -66,7 +66,7 @@ export interface MailboxLimits {
 export interface MailboxStore {
   readonly database: DatabaseSync;
   readonly chain: ChainReader;
-  readonly network: CataloguePlace;
+  readonly network: CatalogueDeployment;
   readonly limits: MailboxLimits;
 }
 

@@ -341,7 +341,7 @@ export class ProxySales {
     const { database, trade } = this.#options;
     const { pseudonym } = await this.#options.authenticateBuyer(request);
     const offer = await trade.offer(BigInt(this.#row(offerName).offer_id));
-    const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.offerWords(offer.offerId)).words) : null;
+    const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.publishedOffer(offer.offerId)).words) : null;
     const box = claim && storedPreview(database, offerName, claim.hash);
     if (box) return box;
     throw new AppError('PROXY_PREVIEW_UNKNOWN', {

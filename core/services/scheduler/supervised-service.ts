@@ -35,11 +35,11 @@ export async function superviseService<Service extends Stoppable>(plan: ServiceP
   const scheduler = new ServiceScheduler(plan.log, plan.world, plan.name);
   let running: Service | undefined;
   /** The settings of the last start. Null asks for a restart. */
-  let used: string | undefined | null = null;
+  let activeSettings: string | undefined | null = null;
   let failure: { readonly error: unknown } | undefined;
 
   const restart = () => {
-    used = null;
+    activeSettings = null;
     task.wake();
   };
   const restarter = new Restarter(plan.world.timers, restart);
@@ -57,10 +57,10 @@ export async function superviseService<Service extends Stoppable>(plan: ServiceP
   const reconcile = async () => {
     // Read the settings before stopping anything, so that unreadable settings do not stop a working service.
     const settings = plan.settings === undefined ? '' : await plan.settings();
-    if (failure !== undefined || settings !== used) await end();
-    if (settings !== used) {
-      if (used !== null) restarter.reset();
-      used = settings;
+    if (failure !== undefined || settings !== activeSettings) await end();
+    if (settings !== activeSettings) {
+      if (activeSettings !== null) restarter.reset();
+      activeSettings = settings;
       failure = undefined;
       try {
         if (settings !== undefined) running = await plan.start(fail, restart);
@@ -78,12 +78,12 @@ export async function superviseService<Service extends Stoppable>(plan: ServiceP
     return scheduler.close().then(end);
   };
 
-  const startAnew = () => {
+  const startAgain = () => {
     restarter.reset();
     restart();
     return reconcile();
   };
-  await retry(startAnew, (error) => isAppError(error, 'HOME_IN_USE'), homeWait).catch(async (error: unknown) => {
+  await retry(startAgain, (error) => isAppError(error, 'HOME_IN_USE'), homeWait).catch(async (error: unknown) => {
     if (!plan.mustStart) return; // the task's first run reports the error
     await stop();
     throw error;

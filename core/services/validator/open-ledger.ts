@@ -11,7 +11,7 @@ import { loadLedgerCrypto } from '../../adapters/ledger/ledger-crypto.ts';
 import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
 import { loadMclBn254 } from '../../adapters/ledger/mcl-bn254.ts';
 import { adoptPending, type LedgerChoice } from '../../adapters/ledger/spare-ledgers.ts';
-import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
+import type { LedgerCopyStorage } from '../../adapters/validator/snapshot-client.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Clock } from '../../base/ports.ts';
 import type { Verify } from '../../consensus/signing.ts';
@@ -20,7 +20,7 @@ import type { GenesisDocument } from '../../ledger/genesis.ts';
 import { Ledger } from '../../ledger/ledger.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
-import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
+import { cachingDecoder, ledgerCommon, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { startLedgerCheck } from './ledger-check.ts';
 
@@ -51,7 +51,7 @@ export interface OpenLedger {
   readonly store: LedgerStore;
   readonly keccak256: Keccak256;
   /** Receives a copy of the ledger from peers. After its `install` was called, closing the ledger replaces it with that copy. */
-  readonly copyPlace: CopyPlace;
+  readonly copyLocation: LedgerCopyStorage;
   /** Writes a snapshot of the ledger to a new folder. */
   copyTo(folder: string): Promise<void>;
   close(): Promise<void>;
@@ -71,7 +71,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   const { keccak256 } = crypto;
   const bn254 = await loadMclBn254();
   const rules = ledgerCommon(genesis.chainId, crypto);
-  const decodeTransaction = decoders.get(genesis.chainId) ?? rememberingDecoder(transactionDecoder(rules), keccak256);
+  const decodeTransaction = decoders.get(genesis.chainId) ?? cachingDecoder(transactionDecoder(rules), keccak256);
   decoders.set(genesis.chainId, decodeTransaction);
   const common = { genesis, keccak256, decodeTransaction, verify };
   const store = await openLedgerFolder(folder, (percent) => settings.onEvent({ event: 'ledger-upgrading', data: { folder, percent } }));
@@ -90,14 +90,14 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
     throw error;
   }
   watchClock(ledger, clock, log);
-  const copy = placeForCopy(new CopyFolder(folder, { ...common, pause: nextEvents }), store);
+  const copy = createCopyTarget(new CopyFolder(folder, { ...common, pause: nextEvents }), store);
   const check = startLedgerCheck({ store, choice, world: settings.world, log: settings.onEvent, onFailure });
   return {
     folder,
     ledger,
     store,
     keccak256,
-    copyPlace: copy.place,
+    copyLocation: copy.location,
     copyTo: (target) =>
       copyLedger(store, target).catch((error: unknown) => {
         if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onFailure(error);
@@ -111,16 +111,16 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
 }
 
 /** Creates the target for a copy from peers. During the copy, the validators keep adding new blocks to their current ledger, `store`. */
-function placeForCopy(copy: CopyFolder, store: LedgerStore) {
+function createCopyTarget(copy: CopyFolder, store: LedgerStore) {
   let isInstalled = false;
-  const place: CopyPlace = {
+  const location: LedgerCopyStorage = {
     begin: async (isWanted) => (isInstalled ? null : copy.begin(store, isWanted)),
     discard: async () => (isInstalled ? undefined : copy.discard()),
     install: () => {
       isInstalled = true;
     },
   };
-  return { place, close: () => (isInstalled ? copy.finish(store) : copy.close()) };
+  return { location, close: () => (isInstalled ? copy.finish(store) : copy.close()) };
 }
 
 /** Logs a line when the chain's time is ahead of this machine's clock, and another line when the clock has caught up. */

@@ -6,7 +6,7 @@
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { setAsideDamaged } from '../../adapters/ledger/ledger-folder.ts';
 import { chooseLedger } from '../../adapters/ledger/spare-ledgers.ts';
-import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
+import type { LedgerCopyStorage } from '../../adapters/validator/snapshot-client.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { once } from '../../base/once.ts';
 import { createQueue } from '../../base/task-queue.ts';
@@ -17,7 +17,7 @@ import { type LedgerSettings, type OpenLedger, openLedger } from './open-ledger.
 
 /** The requests that a running validator can make of its shared ledger. */
 export interface LedgerControls {
-  readonly copyPlace: CopyPlace;
+  readonly copyLocation: LedgerCopyStorage;
   /** Restarts this validator alone. */
   readonly restart: () => void;
   /** Reports an error. Damage is repaired if possible. Any other error ends all validators of the ledger. */
@@ -94,7 +94,7 @@ class SharedLedger {
     this.#opened ??= await this.#open(user.settings);
     const opened = this.#opened;
     const controls: LedgerControls = {
-      copyPlace: this.#copyPlace(user, opened),
+      copyLocation: this.#copyLocation(user, opened),
       restart: once(async () => this.#schedule(opened, () => this.#restart(user))),
       onFailure: (error) => this.#schedule(opened, () => this.#repair(error)),
     };
@@ -153,20 +153,20 @@ class SharedLedger {
     for (const user of this.#users) await this.#start(user);
   }
 
-  #copyPlace(user: LedgerUser, opened: OpenLedger): CopyPlace {
+  #copyLocation(user: LedgerUser, opened: OpenLedger): LedgerCopyStorage {
     const { log } = user.settings;
     const isCopier = () => [...this.#users][0] === user;
     return {
       begin: async (isWanted) => {
         if (!isCopier()) return null;
         log('The ledger is far behind. The validator copies it from the others.');
-        return opened.copyPlace.begin(isWanted);
+        return opened.copyLocation.begin(isWanted);
       },
       discard: async () => {
-        if (isCopier()) await opened.copyPlace.discard();
+        if (isCopier()) await opened.copyLocation.discard();
       },
       install: () => {
-        opened.copyPlace.install();
+        opened.copyLocation.install();
         this.#schedule(opened, async () => {
           log('The copy of the ledger is complete. The validator restarts with it.');
           await this.#close();

@@ -27,13 +27,13 @@ const keysSchema = z.strictObject({
 const keysDocument = singleDocument('validator-keys', keysSchema);
 
 /** A validator's public keys, as listed in the genesis document. */
-interface ValidatorNames {
+interface ValidatorPublicKeys {
   readonly key: Hex;
   readonly transportKey: Hex;
 }
 
 /** Creates a validator's keys and an empty vote log, unless the keys already exist. Returns the public keys. */
-export async function makeValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
+export async function makeValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorPublicKeys> {
   let stored = await documents.load(keysDocument);
   if (stored === undefined) {
     const files = filesIn(home);
@@ -48,7 +48,7 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
 }
 
 /** Discards a restored validator's keys, and creates new ones. */
-export async function replaceValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
+export async function replaceValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorPublicKeys> {
   await documents.remove(keysDocument);
   return makeValidatorKeys(documents, home, random);
 }
@@ -58,7 +58,7 @@ export async function replaceValidatorKeys(documents: Documents, home: string, r
  * The validator then fetches its own earlier votes from its peers before it signs again.
  * @throws AppError `VALIDATOR_KEYS_MISSING`
  */
-export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
+export async function resetVoteLog(documents: Documents, home: string, random: Random): Promise<void> {
   const stored = await storedKeys(documents, home);
   const logId = await FileVoteLog.create(filesIn(home), random, { isCut: true });
   await documents.save(keysDocument, { ...stored, logId: toHex(logId) });

@@ -104,7 +104,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
     status: () => current().ordering.status(),
     copyLedger: async (folder) => {
       await shared.settled();
-      if (current().ordering.isRefilling) throw refilling();
+      if (current().ordering.isRefilling) throw ledgerIncomplete();
       await current().opened.copyTo(folder);
     },
     stop: () => shared.leave(user),
@@ -129,7 +129,7 @@ function followPace({ ledger, keccak256 }: OpenLedger, ordering: Ordering) {
   };
 }
 
-function refilling(): AppError {
+function ledgerIncomplete(): AppError {
   return new AppError('BACKUP_CHAIN_NOT_COPIED', {
     what: 'The validators are fetching lost blocks, so their ledger is incomplete.',
     consequence: 'No backup was made.',

@@ -52,7 +52,7 @@ const companies = z.array(company).max(2 * authoritiesMax);
  */
 export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
 
-const wordsSchema = localizedTextShape(z.string().max(20_000), 8);
+const descriptionSchema = localizedTextShape(z.string().max(20_000), 8);
 
 /** One company's comment on a proposal. It is only displayed, and has no effect on the decision. */
 const commentSchema = z.object({
@@ -70,7 +70,7 @@ export const approvalSchema = z.object({
   /** A hash of everything that the operator approves. */
   id: hexOfLength(32),
   /** The description of the proposal. The operator's own authority, not the proposer, generates this text. */
-  words: wordsSchema,
+  words: descriptionSchema,
   proposer: company,
   /** The companies that are known to have approved. */
   signed: companies,
@@ -80,7 +80,7 @@ export const approvalSchema = z.object({
   untilMs: z.int(),
   state: z.enum(['waiting', 'approved', 'refused', 'done', 'dropped', 'expired']),
   /** Why the proposal was dropped. */
-  outcome: wordsSchema.optional(),
+  outcome: descriptionSchema.optional(),
   /** The member whom the proposal concerns, if this authority knows that. */
   member: z.string().optional(),
   /** The reason for this operator's decision. It is empty after a refusal without a reason. */

@@ -12,23 +12,25 @@ import type { ValidatorList } from '../../ledger/validators.ts';
 import type { Network, TradeMarket } from '../network-file.ts';
 import type { Rates } from '../rates.ts';
 
-export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
-  if (next.length !== present.length) return groupChangeWords(present, next);
-  const placed = (list: ValidatorList) => list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
-  const removed = missingFrom(placed(next), placed(present)).map(
+export function describeValidatorChange(present: ValidatorList, next: ValidatorList): Sentence {
+  if (next.length !== present.length) return describeGroupChange(present, next);
+  const withGroupNumbers = (list: ValidatorList) =>
+    list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
+  const removed = missingFrom(withGroupNumbers(next), withGroupNumbers(present)).map(
     (gone) => say`Remove the validator at ${hostAndPort(gone)} (key ${gone.key}) from group ${gone.group}.`,
   );
-  const added = missingFrom(placed(present), placed(next)).map(
-    (come) => say`Add the validator at ${hostAndPort(come)} (key ${come.key}, transport key ${come.transportKey}) to group ${come.group}.`,
+  const added = missingFrom(withGroupNumbers(present), withGroupNumbers(next)).map(
+    (joining) =>
+      say`Add the validator at ${hostAndPort(joining)} (key ${joining.key}, transport key ${joining.transportKey}) to group ${joining.group}.`,
   );
   return listed([...removed, ...added], ' ');
 }
 
 /** Describes a change that adds or removes a group of validators. Only that group is named, although the groups after it are renumbered. */
-function groupChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
+function describeGroupChange(present: ValidatorList, next: ValidatorList): Sentence {
   const only = (list: ValidatorList, groups: ValidatorList) => list.map((group) => (groups.includes(group) ? group : []));
   const longer = next.length > present.length ? next : present;
-  const validators = validatorChangeWords(only(longer, missingFrom(next, present)), only(longer, missingFrom(present, next)));
+  const validators = describeValidatorChange(only(longer, missingFrom(next, present)), only(longer, missingFrom(present, next)));
   const count = say`Change the number of groups from ${present.length} to ${next.length}. A block then needs ${quorumOf(next.length)} of them.`;
   return listed([count, validators], ' ');
 }
@@ -37,7 +39,7 @@ function groupChangeWords(present: ValidatorList, next: ValidatorList): Sentence
  * Describes how the next market differs from the current market.
  * If any field of a storage node changes, the text says that the old node is removed and a new node is added.
  */
-export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
+export function describeMarketChange(present: TradeMarket, next: TradeMarket): Sentence {
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
   const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${shownUrl(url)}.`);
   const added = missingFrom(nodes(present), nodes(next)).map(
@@ -49,7 +51,7 @@ export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   return listed([market, ...before, ...removed, ...added], ' ');
 }
 
-export function chainNodeWords(present: readonly string[], { chain, checkpoint, agreement = 1 }: Network): Sentence {
+export function describeChainNodeChange(present: readonly string[], { chain, checkpoint, agreement = 1 }: Network): Sentence {
   const next = chain.rpcUrls;
   const removed = missingFrom(next, present).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   const added = missingFrom(present, next).map((url) => say`Add the chain node at ${shownUrl(url)}.`);
@@ -60,7 +62,7 @@ export function chainNodeWords(present: readonly string[], { chain, checkpoint, 
   return listed([...removed, ...added, ...(checkpoint === undefined ? [trust] : [])], ' ');
 }
 
-export function rateWords(present: Rates | undefined, next: Rates | undefined): Sentence {
+export function describeRateChange(present: Rates | undefined, next: Rates | undefined): Sentence {
   const all = (rates?: Rates) => rates?.history.map((rate) => ({ ...rate, worth: `${rate.value} ${rates.currency}` })) ?? [];
   const removed = missingFrom(all(next), all(present)).map(({ from, worth }) => say`Remove the rate of ${worth} that begins on ${from}.`);
   const added = missingFrom(all(present), all(next)).map(({ from, worth }) => say`Set one coin to ${worth} from ${from} on.`);

@@ -67,12 +67,12 @@ export function countNames(lists: readonly (readonly MemberName[])[]): { name: M
  * Writes the text that asks the operator to keep these members. It warns if a name also appears with another key, because a company could
  * list its own key under a member's name. `known` holds this authority's own applications, which are searched for such names too.
  */
-export function keepingWords(endorsements: readonly Endorsement[], known: readonly Member[]): Sentence {
+export function describeMembersToKeep(endorsements: readonly Endorsement[], known: readonly Member[]): Sentence {
   const byName = Map.groupBy([...known, ...endorsements.map(({ member }) => member)], ({ name }) => nameSkeleton(name));
   const lines = endorsements.map(({ member: { applicantKey, name, contact, roles }, companies }) => {
     // Quote the name, so that a crafted name cannot look like a part of our own sentence.
     const person = JSON.stringify(`${name} <${contact}>`);
-    const line = say`${person} (${roleWords(roles)}) is a member according to ${companies.join(', ')}.`;
+    const line = say`${person} (${describeRoles(roles)}) is a member according to ${companies.join(', ')}.`;
     const hasNamesake = byName.get(nameSkeleton(name))?.some((other) => other.applicantKey !== applicantKey);
     return hasNamesake ? listed([line, say`Warning: this name also appears with another key.`], ' ') : line;
   });
@@ -83,10 +83,10 @@ export function keepingWords(endorsements: readonly Endorsement[], known: readon
   return listed([listed(heading, ' '), ...lines], '\n');
 }
 
-function roleWords(roles: number): Sentence {
-  const words = [];
-  if (roles & entityRoles.owner) words.push(say`owner`);
-  if (roles & entityRoles.consumer) words.push(say`buyer`);
-  if (roles & ~(entityRoles.owner | entityRoles.consumer)) words.push(say`service of the network`);
-  return listed(words, ', ');
+function describeRoles(roles: number): Sentence {
+  const labels = [];
+  if (roles & entityRoles.owner) labels.push(say`owner`);
+  if (roles & entityRoles.consumer) labels.push(say`buyer`);
+  if (roles & ~(entityRoles.owner | entityRoles.consumer)) labels.push(say`service of the network`);
+  return listed(labels, ', ');
 }

@@ -4,7 +4,7 @@
  * Any change of wording therefore needs a new version of the format. For the same reason, this file shares no texts with the app's screens.
  */
 import { formatCoins, isFree } from '../../base/coins.ts';
-import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
+import { FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
@@ -143,7 +143,7 @@ function describeClaim(slot: RequirementSlot, claim: Claim): string {
   const { fact } = claim;
   if (fact === 'mostFrequent') return `the most frequent text is ${quoted(boundOf(claim))}`;
   const hasUnit =
-    (placeOfFact(slot.kind, fact) ?? 0) >= FIRST_MEASURE && fact !== 'earliest' && fact !== 'latest' && unitAsked(slot) !== '';
+    (indexOfFact(slot.kind, fact) ?? 0) >= FIRST_MEASURE && fact !== 'earliest' && fact !== 'latest' && unitAsked(slot) !== '';
   const bound = quoted(boundOf(claim)).slice(1, -1);
   return `${factTexts[fact]} is ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${hasUnit ? ` ${quoted(unitAsked(slot))}` : ''}`;
 }

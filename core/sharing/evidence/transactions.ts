@@ -19,7 +19,7 @@ import { type CertifiedTransaction, canonicalJson, type Evidence, mapSteps, type
 import { evidenceOfOtherNetwork } from './refusals.ts';
 
 /** A block with a valid certificate, and the logs that one of its transactions has emitted. */
-export interface FinalPlace extends BlockId {
+export interface BlockInclusion extends BlockId {
   /** The transaction's position in the block. */
   readonly index: number;
   readonly atSeconds: number;
@@ -35,7 +35,7 @@ export interface CheckedTransaction {
   readonly to: Hex;
   readonly data: Hex;
   /** Null on an external chain, where the evidence cannot show that the transaction was ever sent. */
-  readonly block: FinalPlace | null;
+  readonly block: BlockInclusion | null;
 }
 
 /**

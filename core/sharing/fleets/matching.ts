@@ -54,7 +54,7 @@ export function suggestMatching(
   const named = suggestedSeries(open, isNamed ? own : unused);
   return [
     ...carried,
-    ...open.flatMap(({ title }, place) => (named[place] ? { title, series: named[place].name, origin: 'name' as const } : [])),
+    ...open.flatMap(({ title }, index) => (named[index] ? { title, series: named[index].name, origin: 'name' as const } : [])),
   ];
 }
 
@@ -66,10 +66,10 @@ function carriedOver(columns: readonly TemplateColumn[], model: MatchedMachine, 
     machine,
     unused,
   );
-  const carried = matches.flatMap((match, place): Suggestion[] => {
+  const carried = matches.flatMap((match, index): Suggestion[] => {
     if (match === undefined) return [];
     if (match.series === null) return [{ title: match.title, series: null, origin: 'earlier' }];
-    const series = alike[place];
+    const series = alike[index];
     if (series === undefined) return [];
     // Copy the earlier machine's unit only if the source states none for this series, so that the two cannot conflict.
     return [{ ...match, series: series.name, unit: series.unit ? undefined : match.unit, origin: 'earlier' }];

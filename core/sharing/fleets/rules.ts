@@ -34,7 +34,7 @@ export function isShutOut({ bound, secondUses }: Binding, pseudonym: Hex): boole
 }
 
 /** A name under which a customer's machine has joined the fleet. The same name can have several feeds, one after the other. */
-export interface Place {
+export interface MachineSlot {
   readonly name: string;
   /** The listings of its feeds, oldest first. */
   readonly listings: readonly Hex[];
@@ -45,14 +45,18 @@ export interface Place {
 }
 
 /** Returns why a machine's new feed cannot join, given the customer's existing `slots`, or null if it can (rules I2 to I4). */
-export function placeRefusal({ name, share }: OfferedMachine, places: readonly Place[], machinesMax: number): RefusalCause | null {
-  const place = places.find((each) => nameKey(each.name) === nameKey(name));
-  if (place?.isRemoved) return 'removed';
+export function machineSlotRefusal(
+  { name, share }: OfferedMachine,
+  slots: readonly MachineSlot[],
+  machinesMax: number,
+): RefusalCause | null {
+  const slot = slots.find((each) => nameKey(each.name) === nameKey(name));
+  if (slot?.isRemoved) return 'removed';
   // Machines that have ended count towards the limit too. Otherwise one customer could fill the whole fleet with ever new names.
-  if (place === undefined) return places.filter(({ isRemoved }) => !isRemoved).length >= machinesMax ? 'limit' : null;
-  if (place.listings.at(-1) === share.listingId) return null;
-  if (place.isHeld || place.listings.includes(share.listingId)) return 'name-taken';
-  return place.listings.length >= MACHINE_FEEDS_MAX ? 'limit' : null;
+  if (slot === undefined) return slots.filter(({ isRemoved }) => !isRemoved).length >= machinesMax ? 'limit' : null;
+  if (slot.listings.at(-1) === share.listingId) return null;
+  if (slot.isHeld || slot.listings.includes(share.listingId)) return 'name-taken';
+  return slot.listings.length >= MACHINE_FEEDS_MAX ? 'limit' : null;
 }
 
 /**

@@ -21,8 +21,8 @@ export type Proved = Readonly<z.infer<typeof provedShape>>;
 export type Promised = Pick<Listing, 'conditions' | 'columns' | 'moreColumns' | 'sealedData'>;
 
 /** Reads the proved columns from an offer's JSON description. Returns an empty list if the description is malformed. */
-export function provedIn(words: string): Proved {
-  return provedShape.safeParse(Object(tryParseJson(words)).columns).data ?? [];
+export function provedIn(description: string): Proved {
+  return provedShape.safeParse(Object(tryParseJson(description)).columns).data ?? [];
 }
 
 /**

@@ -47,7 +47,7 @@ export interface Subscribed extends DeadlinePromise {
 }
 
 /** Everything that the rules read: the stored subscription, its requests and payments on the chain (`books`), and the time. */
-export interface Standing {
+export interface SubscriptionSnapshot {
   readonly subscribed: Subscribed;
   readonly books: FeedBooks;
   /** The purchases that have passed their check in this home, or that the buyer has acknowledged. */
@@ -71,7 +71,7 @@ export interface Purchase {
  * Returns the subscription's current budget and last period, which are those with the highest revision.
  * In a tie, the chain wins over the home, so that all of the buyer's computers agree.
  */
-export function limitsOf({ subscribed, books }: Pick<Standing, 'subscribed' | 'books'>): Limits {
+export function limitsOf({ subscribed, books }: Pick<SubscriptionSnapshot, 'subscribed' | 'books'>): Limits {
   return latestLimits(books.requestsOf(subscribed.subscriptionId), subscribed.limits);
 }
 
@@ -87,7 +87,7 @@ export function requestOfNewestVersion(requests: readonly FeedRequest[]): FeedRe
  * Returns a request by which the buyer has accepted a later version of the listing than this home knows, for example on another computer
  * (rule B15).
  */
-export function acceptedElsewhere({ subscribed, books }: Standing): FeedRequest | undefined {
+export function acceptedElsewhere({ subscribed, books }: SubscriptionSnapshot): FeedRequest | undefined {
   return requestOfNewestVersion(books.requestsOf(subscribed.subscriptionId).filter(({ version }) => version > subscribed.version));
 }
 
@@ -95,7 +95,7 @@ export function acceptedElsewhere({ subscribed, books }: Standing): FeedRequest 
  * Returns the spending that does not count against the budget: the market's minimum price, which even a free period costs.
  * It does count if the feed is listed at that very price.
  */
-export function uncountedWei({ subscribed, books }: Standing): bigint {
+export function uncountedWei({ subscribed, books }: SubscriptionSnapshot): bigint {
   return subscribed.isFree || subscribed.price > FREE_WEI ? books.freeWei(subscribed.subscriptionId) : 0n;
 }
 
@@ -103,7 +103,7 @@ export function uncountedWei({ subscribed, books }: Standing): bigint {
  * Whether the chain shows that the subscription has stopped: its newest request is closed, or a later subscription of the same feed exists
  * (rule B13).
  */
-export function isStoppedOnChain({ subscribed, books }: Standing): boolean {
+export function isStoppedOnChain({ subscribed, books }: SubscriptionSnapshot): boolean {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
   return newest !== undefined && (newest.isClosed || newest !== [...books.requests.values()].at(-1));
 }
@@ -112,21 +112,21 @@ export function isStoppedOnChain({ subscribed, books }: Standing): boolean {
  * Returns the purchases that block the next one, because they have neither passed their check nor been acknowledged (rules B7 and B12).
  * A paid purchase never blocks, even if its check in this home failed.
  */
-export function doubtsOf({ subscribed, books, cleared }: Standing): FeedOffer[] {
+export function blockingPurchases({ subscribed, books, cleared }: SubscriptionSnapshot): FeedOffer[] {
   return books.unpaidOf(subscribed.subscriptionId).filter(({ offerId, state }) => state !== 'open' && !cleared.has(offerId));
 }
 
 /** Returns how many more periods the budget pays for. */
-export function periodsLeft(standing: Standing): number {
-  const { subscriptionId, price, isFree } = standing.subscribed;
+export function periodsLeft(snapshot: SubscriptionSnapshot): number {
+  const { subscriptionId, price, isFree } = snapshot.subscribed;
   if (isFree) return Number.POSITIVE_INFINITY;
   // Limits from a time when the feed was free have no budget, and allow no purchase at a price.
-  const budget = limitsOf(standing).budget ?? 0n;
-  return Math.max(0, Number((budget - standing.books.chargedWei(subscriptionId) + uncountedWei(standing)) / price));
+  const budget = limitsOf(snapshot).budget ?? 0n;
+  return Math.max(0, Number((budget - snapshot.books.chargedWei(subscriptionId) + uncountedWei(snapshot)) / price));
 }
 
 /** The rules by their numbers. Each returns why the purchase is refused, or null to allow it. */
-export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, standing: Standing) => Sentence | null>>;
+export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, snapshot: SubscriptionSnapshot) => Sentence | null>>;
 
 const unless = (holds: boolean, refusal: Sentence) => (holds ? null : refusal);
 export const otherOwner = say`The offer is not from the owner of the listing.`;
@@ -138,9 +138,9 @@ export const purchaseRules = {
   B1: ({ offer }, { subscribed }) =>
     unless(offer.owner === subscribed.owner, otherOwner) ??
     unless(offer.delivery?.listing === subscribed.listingId, say`The offer is not a delivery of this feed.`),
-  B15: ({ offer }, standing) => {
-    const { version, price } = standing.subscribed;
-    const isAccepted = standing.books.versionOf(offer) === version && offer.price === price && acceptedElsewhere(standing) === undefined;
+  B15: ({ offer }, snapshot) => {
+    const { version, price } = snapshot.subscribed;
+    const isAccepted = snapshot.books.versionOf(offer) === version && offer.price === price && acceptedElsewhere(snapshot) === undefined;
     return unless(isAccepted, say`The offer is for another version of the feed than the one that you accepted.`);
   },
   B4: ({ offer: { delivery, proved } }, { subscribed }) => {
@@ -156,24 +156,24 @@ export const purchaseRules = {
   B5: ({ offer }, { subscribed }) => unless(offer.terms === subscribed.terms, otherTerms),
   B16: ({ offer }, { subscribed }) =>
     unless(isInTime(subscribed, offer.delivery?.period ?? -1, offer.recordedSeconds), say`This period was recorded after its deadline.`),
-  B2: ({ offer }, standing) => {
-    const { subscribed, blockSeconds } = standing;
+  B2: ({ offer }, snapshot) => {
+    const { subscribed, blockSeconds } = snapshot;
     const period = offer.delivery?.period ?? -1;
-    if (period < subscribed.first || period > limitsOf(standing).last) return say`The period is outside the subscription.`;
+    if (period < subscribed.first || period > limitsOf(snapshot).last) return say`The period is outside the subscription.`;
     return unless(periodRange(subscribed.cadence, period).toMs <= 1000 * blockSeconds, say`The period has not ended yet.`);
   },
   B3: ({ offer }, { books }) => unless(!books.isCharged(offer.delivery?.period ?? -1), say`You have received this period already.`),
-  B13: (_, standing) => unless(!standing.subscribed.isStopped && !isStoppedOnChain(standing), say`The subscription has stopped.`),
-  B6: (_, standing) => unless(periodsLeft(standing) > 0, say`The budget is used up.`),
-  B7: (_, standing) => unless(doubtsOf(standing).length === 0, say`An earlier delivery has not passed its check.`),
+  B13: (_, snapshot) => unless(!snapshot.subscribed.isStopped && !isStoppedOnChain(snapshot), say`The subscription has stopped.`),
+  B6: (_, snapshot) => unless(periodsLeft(snapshot) > 0, say`The budget is used up.`),
+  B7: (_, snapshot) => unless(blockingPurchases(snapshot).length === 0, say`An earlier delivery has not passed its check.`),
   B8: ({ offer, described }) => unless(offer.described === described, offerReplaced),
   B11: ({ judgesKnow }) => unless(judgesKnow, say`Too few judges answer and can check deliveries. Ask the operator to update the network.`),
 } as const satisfies PurchaseRules;
 
 /** Returns why an offer must not be bought, or null. */
-export function refusal(purchase: Purchase, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
+export function refusal(purchase: Purchase, snapshot: SubscriptionSnapshot, rules: PurchaseRules = purchaseRules): Sentence | null {
   for (const rule of Object.values(rules)) {
-    const refusal = rule(purchase, standing);
+    const refusal = rule(purchase, snapshot);
     if (refusal !== null) return refusal;
   }
   return null;
@@ -183,41 +183,41 @@ export function refusal(purchase: Purchase, standing: Standing, rules: PurchaseR
  * Returns why an offer must not be bought, or null, before its purchase has begun.
  * It assumes that the judges are available, which is checked later.
  */
-export function refusalOf(offer: FeedOffer, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
-  return refusal({ offer, described: offer.described, judgesKnow: true }, standing, rules);
+export function refusalOf(offer: FeedOffer, snapshot: SubscriptionSnapshot, rules: PurchaseRules = purchaseRules): Sentence | null {
+  return refusal({ offer, described: offer.described, judgesKnow: true }, snapshot, rules);
 }
 
 /** Returns why a paid offer is not a delivery of the version `promised` of the subscribed listing, or null. */
-export function refusalOfPaid(offer: FeedOffer, standing: Standing, promised: Promised): Sentence | null {
+export function refusalOfPaid(offer: FeedOffer, snapshot: SubscriptionSnapshot, promised: Promised): Sentence | null {
   const { B1, B4 } = purchaseRules;
-  const subscribed = { ...standing.subscribed, promised, columns: columnsHash(claimedColumns(promised)) };
-  return refusalOf(offer, { ...standing, subscribed }, { B1, B4 });
+  const subscribed = { ...snapshot.subscribed, promised, columns: columnsHash(claimedColumns(promised)) };
+  return refusalOf(offer, { ...snapshot, subscribed }, { B1, B4 });
 }
 
 /** Returns the subscriptions of the feed that began after this one. */
-export function laterSubscriptions({ subscribed, books }: Standing): Set<Hex> {
+export function laterSubscriptions({ subscribed, books }: SubscriptionSnapshot): Set<Hex> {
   const all = [...new Set([...books.requests.values()].map(({ subscriptionId }) => subscriptionId))];
-  const place = all.indexOf(subscribed.subscriptionId);
-  return new Set(place < 0 ? [] : all.slice(place + 1));
+  const index = all.indexOf(subscribed.subscriptionId);
+  return new Set(index < 0 ? [] : all.slice(index + 1));
 }
 
 /** Says which payments belong in a subscription's table: its own, and those of earlier subscriptions for its periods. */
-export function coveredRange(standing: Standing): WantedRange {
-  const { subscriptionId: own, first } = standing.subscribed;
-  const { last } = limitsOf(standing);
-  const later = laterSubscriptions(standing);
+export function coveredRange(snapshot: SubscriptionSnapshot): WantedRange {
+  const { subscriptionId: own, first } = snapshot.subscribed;
+  const { last } = limitsOf(snapshot);
+  const later = laterSubscriptions(snapshot);
   return (subscriptionId) => {
     if (subscriptionId === own) return [0, Infinity];
     return later.has(subscriptionId) ? [0, -1] : [first, last];
   };
 }
 
-export function paymentsCovered(standing: Standing, except?: PeriodSet): PaidPeriod[] {
-  return standing.books.payments(coveredRange(standing), except);
+export function paymentsCovered(snapshot: SubscriptionSnapshot, except?: PeriodSet): PaidPeriod[] {
+  return snapshot.books.payments(coveredRange(snapshot), except);
 }
 
 /** Returns the subscription's offers that the market would still sell, oldest period first. */
-export function openOffers({ subscribed, books, nowSeconds }: Standing): FeedOffer[] {
+export function openOffers({ subscribed, books, nowSeconds }: SubscriptionSnapshot): FeedOffer[] {
   const open = books.unpaidOf(subscribed.subscriptionId).filter(({ state, dueAt }) => state === 'open' && nowSeconds <= dueAt);
   return open.sort((left, right) => (left.delivery?.period ?? 0) - (right.delivery?.period ?? 0));
 }
@@ -234,24 +234,24 @@ export interface RequestTimes {
 const DAY = 86_400;
 export const requestTimes: RequestTimes = { life: 28 * DAY, longest: ORDER_SECONDS_MAX, ahead: 3 * DAY, late: 7 * DAY };
 
-export function endSeconds(standing: Standing): number {
-  return periodRange(standing.subscribed.cadence, limitsOf(standing).last).toMs / 1000;
+export function endSeconds(snapshot: SubscriptionSnapshot): number {
+  return periodRange(snapshot.subscribed.cadence, limitsOf(snapshot).last).toMs / 1000;
 }
 
-export function nextDeadline(standing: Standing, { life, late }: RequestTimes = requestTimes): number {
-  const { nowSeconds } = standing;
-  return Math.min(nowSeconds + life, Math.max(nowSeconds, endSeconds(standing)) + late);
+export function nextDeadline(snapshot: SubscriptionSnapshot, { life, late }: RequestTimes = requestTimes): number {
+  const { nowSeconds } = snapshot;
+  return Math.min(nowSeconds + life, Math.max(nowSeconds, endSeconds(snapshot)) + late);
 }
 
 /**
  * Whether the subscription is over, because no request is open and none will follow.
  * If the buyer was offline at the end, it first publishes one more request for the missing periods.
  */
-export function isOver(standing: Standing, { late }: RequestTimes = requestTimes): boolean {
-  const { subscribed, books, nowSeconds } = standing;
+export function isOver(snapshot: SubscriptionSnapshot, { late }: RequestTimes = requestTimes): boolean {
+  const { subscribed, books, nowSeconds } = snapshot;
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
-  const limits = limitsOf(standing);
-  const end = endSeconds(standing);
+  const limits = limitsOf(snapshot);
+  const end = endSeconds(snapshot);
   if (newest?.limits?.revision !== limits.revision || nowSeconds <= newest.deadline || newest.deadline < end + late) return false;
   return newest.publishedAt >= end || books.paidFor(limits.last) !== undefined;
 }
@@ -264,23 +264,23 @@ export function isRefused({ deadline, publishedAt }: FeedRequest, { longest }: R
 export type RequestStep = { readonly kind: 'publish' } | { readonly kind: 'close'; readonly request: FeedRequest };
 
 /** Returns what a subscription must do about its requests now, or null. */
-export function requestStep(standing: Standing, times: RequestTimes = requestTimes): RequestStep | null {
-  const { subscribed, books, market, nowSeconds } = standing;
+export function requestStep(snapshot: SubscriptionSnapshot, times: RequestTimes = requestTimes): RequestStep | null {
+  const { subscribed, books, market, nowSeconds } = snapshot;
   const requests = books.requestsOf(subscribed.subscriptionId);
   const newest = requests.at(-1);
   const publishIf = (isDue: boolean) => (isDue ? ({ kind: 'publish' } as const) : null);
-  if (subscribed.isStopped || isStoppedOnChain(standing)) {
+  if (subscribed.isStopped || isStoppedOnChain(snapshot)) {
     const request = requests.findLast(({ isClosed, deadline }) => !isClosed && nowSeconds <= deadline);
     if (request !== undefined) return { kind: 'close', request };
     // An expired request cannot be closed, so publish a new one just to close it.
     // Without a closed request on the chain, a home restored from a backup would not know that the subscription has stopped.
-    return publishIf(newest !== undefined && !isStoppedOnChain(standing) && !isOver(standing, times));
+    return publishIf(newest !== undefined && !isStoppedOnChain(snapshot) && !isOver(snapshot, times));
   }
-  if (acceptedElsewhere(standing) !== undefined) return null;
+  if (acceptedElsewhere(snapshot) !== undefined) return null;
   if (newest?.version !== subscribed.version) return { kind: 'publish' };
-  if (newest.limits?.revision !== limitsOf(standing).revision) return { kind: 'publish' };
-  if (isOver(standing, times) || periodsLeft(standing) === 0) return null;
-  const isLast = newest.deadline >= endSeconds(standing) + times.late;
+  if (newest.limits?.revision !== limitsOf(snapshot).revision) return { kind: 'publish' };
+  if (isOver(snapshot, times) || periodsLeft(snapshot) === 0) return null;
+  const isLast = newest.deadline >= endSeconds(snapshot) + times.late;
   // Replace a request that a fast clock made too long, once that clock has been corrected.
   const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;
   return publishIf(newest.market !== market || isTooLong || nowSeconds > newest.deadline - (isLast ? 0 : times.ahead));
@@ -315,6 +315,6 @@ export function refusalOfOrdered(
  * Whether an earlier paid order can serve a repeated order of the same dataset.
  * It can if the data is still in the home, or was never fetched and is still available.
  */
-export function offersAgain(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
+export function canReusePaidOrder(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
   return paid.hasData || (!paid.wasReceived && paid.isServed);
 }

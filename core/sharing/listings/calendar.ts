@@ -54,8 +54,8 @@ export function calendarOf(versions: readonly Pick<Listing, 'version' | 'sinceSe
 /** Yields the working times within a range, oldest first. Shifts that touch or overlap become one. */
 export function* workingTimes(calendar: Calendar, range: PeriodRange): Generator<PeriodRange> {
   let joined: PeriodRange | undefined;
-  for (const [place, { fromMs, hours }] of [{ fromMs: -Infinity, hours: null }, ...calendar].entries()) {
-    const part = overlap(range, { fromMs, toMs: calendar[place]?.fromMs ?? Infinity });
+  for (const [index, { fromMs, hours }] of [{ fromMs: -Infinity, hours: null }, ...calendar].entries()) {
+    const part = overlap(range, { fromMs, toMs: calendar[index]?.fromMs ?? Infinity });
     if (part === null) continue;
     for (const time of hours === null ? [part] : shiftsWithin(hours, part)) {
       if (joined !== undefined && time.fromMs <= joined.toMs) {
@@ -85,7 +85,7 @@ export function canComplete({ calendar, cadence, promise }: Timetable, period: n
   const last = times.at(-1);
   if (first === undefined || last === undefined) return false;
   const workingMs = times.reduce((sum, time) => sum + lengthOf(time), 0);
-  const breaksMs = times.map(({ fromMs }, place) => fromMs - (times[place - 1]?.toMs ?? fromMs));
+  const breaksMs = times.map(({ fromMs }, index) => fromMs - (times[index - 1]?.toMs ?? fromMs));
   const gapMs = Math.max(lengthOf(range) - (last.toMs - first.fromMs), ...breaksMs);
   return 100 * workingMs >= (promise.coverage ?? 0) * lengthOf(range) && gapMs < 1000 * (promise.maxGapSeconds ?? Infinity);
 }

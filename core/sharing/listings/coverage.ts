@@ -159,9 +159,9 @@ async function valueTimes(table: Table, position: number, rows: Float64Array): P
 
 function gapsOf(times: Float64Array, lengthMs: number, allowedMs: number) {
   const gaps = { count: 0, longestMs: 0, startMs: 0 };
-  for (let place = 0; place <= times.length; place++) {
-    const startMs = times[place - 1] ?? 0;
-    const gapMs = (times[place] ?? lengthMs) - startMs;
+  for (let index = 0; index <= times.length; index++) {
+    const startMs = times[index - 1] ?? 0;
+    const gapMs = (times[index] ?? lengthMs) - startMs;
     if (gapMs > allowedMs) gaps.count++;
     if (gapMs <= gaps.longestMs) continue;
     gaps.longestMs = gapMs;

@@ -78,8 +78,8 @@ export function deliveryOf(listing: Hex, period: number, { fromMs, toMs }: Perio
 }
 
 /** Reads the claim in an offer's description. Returns null if there is none that this program can check. */
-export function deliveryIn(words: string): Delivery | null {
-  return deliverySchema.safeParse(Object(tryParseJson(words)).delivery).data ?? null;
+export function deliveryIn(description: string): Delivery | null {
+  return deliverySchema.safeParse(Object(tryParseJson(description)).delivery).data ?? null;
 }
 
 /** Whether a table is what the claim says: the time, then the listed columns, then any columns of later versions. */

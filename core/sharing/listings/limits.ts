@@ -23,8 +23,8 @@ export function limitsField(random: Random, key: Uint8Array, { revision, budget 
 }
 
 /** Reads and decrypts the limits in the JSON of a subscription's request. Returns null if the field is missing or malformed. */
-export function limitsIn(words: string, key: Uint8Array, last: number): Limits | null {
-  const field = fieldSchema.safeParse(JSON.parse(words).limits).data;
+export function limitsIn(requestJson: string, key: Uint8Array, last: number): Limits | null {
+  const field = fieldSchema.safeParse(JSON.parse(requestJson).limits).data;
   if (field === undefined) return null;
   return { revision: field.revision, last, budget: field.budget === null ? null : masked(BigInt(field.budget), key, field.salt) };
 }

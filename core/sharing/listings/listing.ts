@@ -20,12 +20,12 @@ import { conversionSchema } from '../../dataset/readings/series-conversion.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { PREVIEW_VERSION, previewLevel } from '../../dataset/table/preview-shape.ts';
 import { workingHoursSchema } from '../../dataset/working-hours.ts';
-import { requirementWords } from '../../proofs/conditions/words.ts';
+import { requirementSchemaFor } from '../../proofs/conditions/words.ts';
 import { firstRecords } from '../chain.ts';
 import { contractDomain, hexOfLength } from '../enrolment.ts';
 import { isDigestSignedBy, signDigest } from '../signatures.ts';
-import type { CataloguePlace } from '../trade/catalogue.ts';
-import { listingWords } from '../trade/listing.ts';
+import type { CatalogueDeployment } from '../trade/catalogue.ts';
+import { listingDescriptionSchema } from '../trade/listing.ts';
 import { outliersField } from '../trade/stated-outliers.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
@@ -46,7 +46,7 @@ const text = (lengthMax: number) => z.string().max(lengthMax);
 /** Unknown fields are ignored, so later programs can add some. */
 export const listingSchema = z
   .object({
-    ...listingWords(text).shape,
+    ...listingDescriptionSchema(text).shape,
     listingId: hexOfLength(32),
     version: z.int().min(1).max(VERSIONS_MAX),
     /** The chain's time at which this version replaced the one before. */
@@ -80,7 +80,7 @@ export const listingSchema = z
     /** The tags of a sealed listing's partners who were confirmed only by name, including those whose share has ended. */
     vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
-    conditions: requirementWords(text),
+    conditions: requirementSchemaFor(text),
     /** Set if a feed promises a coverage, in percent. It explains the counts in `conditions`, with one interval for each series. */
     sampling: z
       .object({ coverage: z.number().min(1).max(100), intervalsMs: z.array(z.number().min(1e-6).nullable()), minRows: z.int().min(1) })
@@ -241,7 +241,7 @@ export async function openWithLink(name: ListingName, purpose: Sealed, box: Uint
 export async function signListing(
   random: Random,
   account: ChainAccount,
-  place: CataloguePlace,
+  deployment: CatalogueDeployment,
   salt: Hex,
   listing: Listing,
 ): Promise<SignedListing> {
@@ -251,13 +251,13 @@ export async function signListing(
   const secret = secretOf(account, listingId, listing.partnersOnly);
   const words = sealed ? toHex(await sealForLink(random, { listingId, secret }, purposeOf(listing), json)) : json;
   const content = { listingId, version, sealed, ended, words };
-  const signature = signDigest(account, digestOf(place, content));
+  const signature = signDigest(account, digestOf(deployment, content));
   return { ...content, owner: account.address, salt, signature };
 }
 
-export function isListingSigned(signed: SignedListing, place: CataloguePlace): boolean {
+export function isListingSigned(signed: SignedListing, deployment: CatalogueDeployment): boolean {
   const { listingId, owner, salt, signature } = signed;
-  return listingId === listingIdOf(owner, salt) && isDigestSignedBy(owner, signature, digestOf(place, signed));
+  return listingId === listingIdOf(owner, salt) && isDigestSignedBy(owner, signature, digestOf(deployment, signed));
 }
 
 const listingTypes = {
@@ -270,8 +270,8 @@ const listingTypes = {
   ],
 };
 
-function digestOf(place: CataloguePlace, content: Omit<SignedListing, 'owner' | 'salt' | 'signature'>): string {
-  return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), listingTypes, content);
+function digestOf(deployment: CatalogueDeployment, content: Omit<SignedListing, 'owner' | 'salt' | 'signature'>): string {
+  return TypedDataEncoder.hash(contractDomain(deployment.chainId, firstRecords(deployment), '2'), listingTypes, content);
 }
 
 /** Returns what a signed listing says. Returns null if it is invalid, or if `secret` does not open it. Does not check the signature. */

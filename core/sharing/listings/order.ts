@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../base/coins.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { type Requirement, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
+import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../proofs/conditions/words.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { ListingName } from './link.ts';
 import { derived, type Listing, periodNumber } from './listing.ts';
@@ -44,9 +44,9 @@ export const orderSchema = z.object({
 export type Order = z.infer<typeof orderSchema>;
 
 /** Reads the order in a request's JSON. Returns null for an ordinary request. */
-export function orderIn(words: string): Order | null {
-  if (!words.includes('"for"')) return null;
-  return orderSchema.safeParse(Object(tryParseJson(words)).for).data ?? null;
+export function orderIn(requestJson: string): Order | null {
+  if (!requestJson.includes('"for"')) return null;
+  return orderSchema.safeParse(Object(tryParseJson(requestJson)).for).data ?? null;
 }
 
 /** Returns what a listed price costs on the chain. */
@@ -63,7 +63,7 @@ export function orderMac(secret: Hex, listingId: Hex, buyer: Hex): Hex {
 }
 
 /** Builds the content of the request that orders a listing. Requests are public, so the title of a hidden listing is omitted. */
-export function orderWords(
+export function buildOrderRequirement(
   { listing, secret }: { readonly listing: Listing; readonly secret: ListingName['secret'] },
   buyer: Hex,
   subscription?: Order['subscription'],
@@ -84,5 +84,5 @@ export function orderWords(
 const ORDER_BYTES_MAX = 1200;
 
 export function fitsInOrders({ slots }: Requirement): boolean {
-  return utf8(JSON.stringify(slots)).length <= WORDS_BYTES_MAX - ORDER_BYTES_MAX;
+  return utf8(JSON.stringify(slots)).length <= PUBLISHED_JSON_BYTES_MAX - ORDER_BYTES_MAX;
 }

@@ -11,7 +11,7 @@ import type { Listing } from './listing.ts';
 import { chainPrice, ORDER_SECONDS_MAX, type Order, orderMac } from './order.ts';
 
 /** A request for a listing. `atSeconds` is the time of its block. */
-export interface Asking extends Omit<TradeRequest, 'market'> {
+export interface ListingRequest extends Omit<TradeRequest, 'market'> {
   readonly atSeconds: number;
   readonly order: Order;
 }
@@ -38,7 +38,7 @@ export interface OwnerLimits {
 }
 export const ownerLimits: OwnerLimits = { requestSeconds: ORDER_SECONDS_MAX, open: 24, openUnpaid: 1 };
 
-type RequestRule = (request: Asking, promised: Promised, limits: OwnerLimits) => boolean;
+type RequestRule = (request: ListingRequest, promised: Promised, limits: OwnerLimits) => boolean;
 
 export const requestRules = {
   /**
@@ -66,7 +66,7 @@ export const requestRules = {
 
 /** Returns the name of the first rule that a request breaks, or null. */
 export function brokenRule(
-  request: Asking,
+  request: ListingRequest,
   promised: Promised,
   limits = ownerLimits,
   rules: Readonly<Record<string, RequestRule>> = requestRules,
@@ -82,7 +82,11 @@ const CLOCK_AHEAD_SECONDS = 60;
  * A request counts only if it obeys the rules, and if the version already existed.
  * Otherwise a buyer could reserve every future price with cheap requests.
  */
-export function firstAskedAt(requests: Iterable<Asking>, promised: Omit<Promised, 'firstAskedAtSeconds'>, sinceSeconds: number): number {
+export function firstAskedAt(
+  requests: Iterable<ListingRequest>,
+  promised: Omit<Promised, 'firstAskedAtSeconds'>,
+  sinceSeconds: number,
+): number {
   let first = Infinity;
   for (const request of requests) {
     const { atSeconds } = request;
@@ -109,7 +113,7 @@ export function promisedColumns(
  * Returns the one request of a buyer that gets offers for a listing: the newest that obeys the rules, unless it has expired (rule O4).
  * `requests` are sorted oldest first.
  */
-export function answeredRequest<Request extends Pick<Asking, 'deadline'>>(
+export function answeredRequest<Request extends Pick<ListingRequest, 'deadline'>>(
   requests: readonly Request[],
   nowSeconds: bigint,
   keepsRules: (request: Request) => boolean,
@@ -177,7 +181,7 @@ const HELD_SECONDS = 3600;
 const UNPAID_WAIT_SECONDS = 86_400;
 
 /** A buyer whose next offer does not fit below the limit of deposits. `open` counts its open offers. */
-export interface Waiting {
+export interface WaitingBuyer {
   readonly open: number;
   readonly hasPaid: boolean;
   readonly lastUnsoldAtSeconds: number | null;
@@ -190,7 +194,7 @@ export interface Waiting {
 export function displacedOffers<Offer extends { readonly deposit: bigint; readonly atSeconds: number }>(
   open: readonly Offer[],
   lacking: bigint,
-  buyer: Waiting,
+  buyer: WaitingBuyer,
   nowSeconds: number,
 ): Offer[] {
   const waitSeconds = buyer.hasPaid ? HELD_SECONDS : UNPAID_WAIT_SECONDS;

@@ -4,7 +4,7 @@
  * If the table fails, it describes the reading or the gap that is the cause (rule O9 in docs/spec/listings.md).
  */
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { placeOfFact } from '../../dataset/table/facts.ts';
+import { indexOfFact } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
@@ -73,7 +73,7 @@ async function describeMiss(
     const miss = say`The rows reach only from ${new Date(first)} to ${new Date(last)}, and the feed promises at least ${bound} s.`;
     return { miss, cause: first - fromMs > toMs - last ? { ...gap, from: fromMs, to: first } : { ...gap, from: last, to: toMs } };
   }
-  const atMs = timeOf(await firstRowWith(table, position, facts[placeOfFact(kind, fact) as number] as bigint));
+  const atMs = timeOf(await firstRowWith(table, position, facts[indexOfFact(kind, fact) as number] as bigint));
   const at = new Date(atMs);
   const miss =
     fact === 'greatest'

@@ -37,23 +37,23 @@ export class PeriodSet {
   }
 
   add(period: number): void {
-    const place = this.#placeOf(period);
-    const before = place < 0 ? undefined : this.#runs[place];
+    const index = this.#placeOf(period);
+    const before = index < 0 ? undefined : this.#runs[index];
     if (before !== undefined && period < endOf(before)) return;
-    const after = this.#runs[place + 1];
+    const after = this.#runs[index + 1];
     const following = after?.[0] === period + 1 ? after[1] : 0;
-    if (following > 0) this.#runs.splice(place + 1, 1);
+    if (following > 0) this.#runs.splice(index + 1, 1);
     if (before !== undefined && period === endOf(before)) before[1] += 1 + following;
-    else this.#runs.splice(place + 1, 0, [period, 1 + following]);
+    else this.#runs.splice(index + 1, 0, [period, 1 + following]);
   }
 
   delete(period: number): void {
-    const place = this.#placeOf(period);
-    const run = this.#runs[place];
+    const index = this.#placeOf(period);
+    const run = this.#runs[index];
     if (run === undefined || period >= endOf(run)) return;
     const before: PeriodRun = [run[0], period - run[0]];
     const after: PeriodRun = [period + 1, endOf(run) - period - 1];
-    this.#runs.splice(place, 1, ...[before, after].filter(([, count]) => count > 0));
+    this.#runs.splice(index, 1, ...[before, after].filter(([, count]) => count > 0));
   }
 
   /** Lists the periods from `first` to `last` in ascending order. It skips each run of `except` in one step. */
@@ -69,8 +69,8 @@ export class PeriodSet {
 
   /** Returns the first period from this one on that the set lacks. */
   #nextAbsent(period: number): number {
-    const place = this.#placeOf(period);
-    return place < 0 ? period : Math.max(period, endOf(this.#runs[place] as PeriodRun));
+    const index = this.#placeOf(period);
+    return index < 0 ? period : Math.max(period, endOf(this.#runs[index] as PeriodRun));
   }
 
   /** Returns the index of the last run that begins at or before the period, or -1. */

@@ -4,7 +4,7 @@
  */
 
 import { roleByName } from '../../dataset/column-role.ts';
-import { decimalText, placeOfFact } from '../../dataset/table/facts.ts';
+import { decimalText, indexOfFact } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { UnusableClaim } from '../../proofs/conditions/encoding.ts';
@@ -70,7 +70,7 @@ export function meetsConditions(conditions: Requirement, columns: readonly Known
 }
 
 function claimsOf({ kind, title, unit, facts, decimals }: KnownColumn): Claim[] {
-  const fact = (name: string) => facts[placeOfFact(kind, name) as number] as bigint;
+  const fact = (name: string) => facts[indexOfFact(kind, name) as number] as bigint;
   const count = String(fact('values'));
   const values = { fact: 'values', atLeast: count.slice(0, 2).padEnd(count.length, '0') };
   if (kind === 'text') return [values];

@@ -56,9 +56,9 @@ export async function checkTemplate(table: Table, template: Template, period: nu
   const range = periodRange(template.cadence, period);
   const times = await rowTimes(table, range.fromMs);
   const measured: Measured[] = [];
-  for (const [place, column] of template.columns.entries()) {
+  for (const [index, column] of template.columns.entries()) {
     const isPromised = column.intervalMs !== undefined || between.some(({ title }) => title === column.title);
-    if (isPromised && !(column.optional && place + 1 >= table.columns.length)) measured.push(await measure(table, place + 1, column));
+    if (isPromised && !(column.optional && index + 1 >= table.columns.length)) measured.push(await measure(table, index + 1, column));
   }
 
   for (const { column, decimals, extremes } of measured) {

@@ -55,8 +55,8 @@ export function matchSeries(column: TemplateColumn, series: Stated, { unit: give
       why: say`The source says that "${name}" has ${contentOf({ kind, unit: stated })}, and not ${contentOf({ kind, unit: given })}.`,
     };
   if (stated && known.fit !== 'unsure') return known;
-  const told = confirms ? ({ fit: 'fits' } as const) : matchUnit(column, name, given, isDifference);
-  return told.fit === 'unsure' ? differs(column, { ...series, unit: given }) : told;
+  const givenMatch = confirms ? ({ fit: 'fits' } as const) : matchUnit(column, name, given, isDifference);
+  return givenMatch.fit === 'unsure' ? differs(column, { ...series, unit: given }) : givenMatch;
 }
 
 export const seriesFit = (column: TemplateColumn, series: Stated, answers?: SeriesAnswers) => matchSeries(column, series, answers).fit;
@@ -146,15 +146,15 @@ export function seriesLike<Item extends Stated>(
   machine: string,
   unused: readonly Item[],
 ): (Item | undefined)[] {
-  const own = wordsOf(machine);
+  const own = splitIntoWords(machine);
   const number = numberAtEnd(machine);
   const stemOf = (word: string) => word.replace(/\d+$/, '');
-  const candidates = unused.map((series) => ({ series, words: wordsOf(series.name) }));
+  const candidates = unused.map((series) => ({ series, words: splitIntoWords(series.name) }));
   return withoutRepeats(
-    columns.map((column, place) => {
-      const name = model[place];
+    columns.map((column, index) => {
+      const name = model[index];
       if (!name) return undefined;
-      const before = wordsOf(name);
+      const before = splitIntoWords(name);
       const differingBy = (test: (word: string, old: string) => boolean) =>
         candidates.flatMap(({ series, words }) => {
           const changed = words.length === before.length ? [...words.keys()].filter((at) => words[at] !== before[at]) : [];
@@ -173,7 +173,7 @@ export function seriesLike<Item extends Stated>(
   );
 }
 
-const wordsOf = (name: string): string[] => name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+const splitIntoWords = (name: string): string[] => name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 const numberAtEnd = (name: string) => /\d+$/.exec(name)?.[0].replace(/^0+(?=\d)/, '') ?? null;
 
 /** Takes the first list that is not empty, and returns its item if it has only one. */

@@ -81,9 +81,9 @@ export function templateOf(name: string, listing: Shaped): Template {
   const { feed, sampling, everyReading } = listing;
   if (feed === null) throw refusal(noFeed);
   const [time, ...slots] = slotsByColumn(listing);
-  const columns = listing.columns.slice(1).map(({ title, unit, kind }, place) => {
-    const take = takeOf({ kind, take: feed.takes?.[place] }, feed.cadence);
-    const intervalMs = boundIn(slots[place], 'values', 'atLeast') && sampling?.intervalsMs[place];
+  const columns = listing.columns.slice(1).map(({ title, unit, kind }, index) => {
+    const take = takeOf({ kind, take: feed.takes?.[index] }, feed.cadence);
+    const intervalMs = boundIn(slots[index], 'values', 'atLeast') && sampling?.intervalsMs[index];
     return {
       title,
       unit,
@@ -93,9 +93,9 @@ export function templateOf(name: string, listing: Shaped): Template {
       ...(listing.absent?.includes(title) && { optional: true }),
     };
   });
-  const between = columns.flatMap(({ title }, place) => {
-    const low = boundIn(slots[place], 'least', 'atLeast');
-    const high = boundIn(slots[place], 'greatest', 'atMost');
+  const between = columns.flatMap(({ title }, index) => {
+    const low = boundIn(slots[index], 'least', 'atLeast');
+    const high = boundIn(slots[index], 'greatest', 'atMost');
     return low === undefined || high === undefined ? [] : { title, low, high };
   });
   const promise = {
@@ -157,21 +157,21 @@ function contradictionIn({ columns, cadence, promise }: Template): Sentence | nu
   if (cadence.periodSeconds % 60 !== 0) return invalidField('cadence.periodSeconds');
   if (cadence.zone === 'UTC') return invalidField('cadence.zone');
   const titles = new Set([TIME_TITLE]);
-  for (const [place, column] of columns.entries()) {
+  for (const [index, column] of columns.entries()) {
     const { title, unit, kind, take, intervalMs } = column;
     if (titles.has(plain(title))) return say`The table would have two columns with the title "${title}".`;
     titles.add(plain(title));
-    if (title !== title.normalize('NFC')) return invalidField(`columns.${place}.title`);
+    if (title !== title.normalize('NFC')) return invalidField(`columns.${index}.title`);
     const { recorded } = readUnit(unit, title);
     if (!isConverted(unit) && isConverted(recorded)) return say`A template must write the unit "${unit}" as "${recorded}".`;
-    if (kind === 'text' && unit !== '') return invalidField(`columns.${place}.unit`);
-    if (take !== undefined && take !== takeOf(column, cadence)) return invalidField(`columns.${place}.take`);
+    if (kind === 'text' && unit !== '') return invalidField(`columns.${index}.unit`);
+    if (take !== undefined && take !== takeOf(column, cadence)) return invalidField(`columns.${index}.take`);
     if (intervalMs !== undefined && (kind === 'text' || intervalMs < (cadence.every?.ms ?? 0)))
-      return invalidField(`columns.${place}.intervalMs`);
+      return invalidField(`columns.${index}.intervalMs`);
   }
   const withoutRange = new Set(columns.filter(({ kind }) => kind === 'number').map(({ title }) => title));
-  for (const [place, { title, low, high }] of promise.between.entries())
-    if (!withoutRange.delete(title) || !isOrdered(low, high)) return invalidField(`promise.between.${place}`);
+  for (const [index, { title, low, high }] of promise.between.entries())
+    if (!withoutRange.delete(title) || !isOrdered(low, high)) return invalidField(`promise.between.${index}`);
   if (promise.coverage !== null && columns.every(({ intervalMs }) => intervalMs === undefined)) return invalidField('columns.0.intervalMs');
   if ((promise.maxGapSeconds ?? 0) >= cadence.periodSeconds) return invalidField('promise.maxGapSeconds');
   if (promise.minRows * (cadence.every?.ms ?? 0) > 1000 * cadence.periodSeconds) return invalidField('promise.minRows');
@@ -218,14 +218,14 @@ function cadenceMisfit(wanted: Cadence, found: Cadence): Sentence | null {
 }
 
 function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pick<ListedFeed, 'cadence' | 'takes'>): Sentence | null {
-  for (const [place, wanted] of template.columns.slice(0, sharedColumnCount(template, columns)).entries()) {
+  for (const [index, wanted] of template.columns.slice(0, sharedColumnCount(template, columns)).entries()) {
     const { title } = wanted;
-    const found = columns[place + 1];
+    const found = columns[index + 1];
     if (found === undefined || (!wanted.optional && absent?.includes(title))) return say`The feed lacks the column "${title}".`;
     if (found.title !== title) return say`The feed has the column "${visibleLine(found.title)}" where the template has "${title}".`;
     if (found.kind !== wanted.kind || found.unit !== wanted.unit)
       return say`The column "${title}" has ${contentOf(found, wanted)}, but the template has ${contentOf(wanted, found)}.`;
-    const take = takeOf({ kind: found.kind, take: feed.takes?.[place] }, feed.cadence) ?? '';
+    const take = takeOf({ kind: found.kind, take: feed.takes?.[index] }, feed.cadence) ?? '';
     const wantedTake = takeOf(wanted, template.cadence) ?? '';
     if (take !== wantedTake)
       return say`The column "${title}" combines the readings of an interval with "${take}", but the template asks for "${wantedTake}".`;
@@ -256,16 +256,16 @@ function conditionMisfit({ columns, promise }: Template, [time, ...slots]: reado
   const atMost = (slot: Slot, fact: string, bound: string | number) => isOrdered(boundIn(slot, fact, 'atMost'), String(bound));
   const { between, minRows, coverage, maxGapSeconds: gap } = promise;
   for (const { title, low, high } of between) {
-    const place = columns.findIndex((column) => column.title === title);
-    if (columns[place]?.optional) continue;
-    const slot = slots[place];
+    const index = columns.findIndex((column) => column.title === title);
+    if (columns[index]?.optional) continue;
+    const slot = slots[index];
     if (!atLeast(slot, 'least', low) || !atMost(slot, 'greatest', high))
       return say`The feed does not promise that "${title}" stays between ${{ decimal: low }} and ${{ decimal: high }}.`;
   }
-  for (const [place, { title, intervalMs, optional }] of columns.entries()) {
+  for (const [index, { title, intervalMs, optional }] of columns.entries()) {
     if (optional || coverage === null || intervalMs === undefined) continue;
     const count = neededValues(coverage, lengthMs, intervalMs);
-    if (!atLeast(slots[place], 'values', count)) return say`The feed does not promise ${count} values of "${title}" in each period.`;
+    if (!atLeast(slots[index], 'values', count)) return say`The feed does not promise ${count} values of "${title}" in each period.`;
   }
   if (minRows > 1 && !atLeast(time, 'values', minRows)) return say`The feed does not promise ${minRows} rows in each period.`;
   if (gap !== null && !(atMost(time, 'longestGap', gap) && atLeast(time, 'span', lengthMs / 1000 - gap)))

@@ -59,7 +59,7 @@ export function trackRecord(
   const counts = (period: number) => isSold(period) || !isOff(calendar, periodRange(cadence, period));
   const count = (fromDay: number, toDay: number) => {
     const first = firstOf(fromDay);
-    const periods = Array.from({ length: firstOf(toDay) - first }, (_, place) => first + place).filter(counts);
+    const periods = Array.from({ length: firstOf(toDay) - first }, (_, index) => first + index).filter(counts);
     return {
       periods: periods.length,
       ordered: periods.filter(isOrdered).length,
@@ -67,7 +67,7 @@ export function trackRecord(
       failed: periods.filter((period) => failed.has(period)).length,
     };
   };
-  const days = Array.from({ length: DAYS }, (_, place) => firstDay + place);
+  const days = Array.from({ length: DAYS }, (_, index) => firstDay + index);
   const newest = [...paid].reduce((most, period) => (failed.has(period) ? most : Math.max(most, period)), -1);
   return {
     ...count(firstDay, firstDay + DAYS),

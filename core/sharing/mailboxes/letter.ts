@@ -16,7 +16,7 @@ import { type RequestKey, requestKeyFrom, signWithRequestKey, verifyRequestSigna
 import { firstRecords } from '../chain.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
 import { isDigestSignedBy, signDigest } from '../signatures.ts';
-import type { CataloguePlace } from '../trade/catalogue.ts';
+import type { CatalogueDeployment } from '../trade/catalogue.ts';
 import { GUEST_BOX_BYTES_MAX, MAILBOXES_MAX, NAMED_MAX, OPENER_BOX_BYTES_MAX, UNNAMED_MAX } from './limits.ts';
 
 /** What the opener and its guests know of a mailbox. Storage nodes never see `secret`. */
@@ -89,40 +89,40 @@ export function mailboxIdOf({ opener, writeKey }: MailboxAddress): Hex {
 /**
  * Signs the opener's consent to a mailbox. `account` is the opener. The signature is deterministic, so signing again gives the same result.
  */
-export function signOpening(account: ChainAccount, place: CataloguePlace, secret: Hex): Hex {
-  return signDigest(account, openingDigest(place, addressOf({ opener: account.address, secret })));
+export function signOpening(account: ChainAccount, deployment: CatalogueDeployment, secret: Hex): Hex {
+  return signDigest(account, openingDigest(deployment, addressOf({ opener: account.address, secret })));
 }
 
 export function signLetter(
   account: ChainAccount,
-  place: CataloguePlace,
+  deployment: CatalogueDeployment,
   mailbox: Mailbox,
   content: Pick<Letter, 'opening' | 'serial' | 'rules' | 'box'>,
 ): Letter {
   const unsigned = { ...addressOf(mailbox), author: account.address, ...content };
-  const digest = letterDigest(place, unsigned);
+  const digest = letterDigest(deployment, unsigned);
   const keySignature = toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(digest)));
   return { ...unsigned, signature: signDigest(account, digest), keySignature };
 }
 
 /** Whether the letter belongs to the mailbox `id` of this network, and its author knew the secret. */
-export function isLetterOf(id: Hex, letter: Letter, place: CataloguePlace): boolean {
+export function isLetterOf(id: Hex, letter: Letter, deployment: CatalogueDeployment): boolean {
   if (mailboxIdOf(letter) !== id) return false;
-  const digest = letterDigest(place, letter);
+  const digest = letterDigest(deployment, letter);
   return (
     verifyRequestSignature(fromHex(letter.writeKey), fromHex(digest), fromHex(letter.keySignature)) &&
     isDigestSignedBy(letter.author, letter.signature, digest) &&
-    isDigestSignedBy(letter.opener, letter.opening, openingDigest(place, letter))
+    isDigestSignedBy(letter.opener, letter.opening, openingDigest(deployment, letter))
   );
 }
 
 /** Returns a proof for the storage nodes that `reader` knows the mailbox's secret. No other account can use the proof. */
-export function readingProof(reader: Hex, place: CataloguePlace, mailbox: Mailbox): Hex {
-  return toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(readingDigest(place, addressOf(mailbox), reader))));
+export function readingProof(reader: Hex, deployment: CatalogueDeployment, mailbox: Mailbox): Hex {
+  return toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(readingDigest(deployment, addressOf(mailbox), reader))));
 }
 
-export function isReadingProof(proof: Hex, reader: Hex, place: CataloguePlace, address: MailboxAddress): boolean {
-  return verifyRequestSignature(fromHex(address.writeKey), fromHex(readingDigest(place, address, reader)), fromHex(proof));
+export function isReadingProof(proof: Hex, reader: Hex, deployment: CatalogueDeployment, address: MailboxAddress): boolean {
+  return verifyRequestSignature(fromHex(address.writeKey), fromHex(readingDigest(deployment, address, reader)), fromHex(proof));
 }
 
 const idField = { name: 'mailboxId', type: 'bytes32' };
@@ -139,19 +139,26 @@ const letterTypes = {
   ],
 };
 
-const domainOf = (place: CataloguePlace) => contractDomain(place.chainId, firstRecords(place), '2');
+const domainOf = (deployment: CatalogueDeployment) => contractDomain(deployment.chainId, firstRecords(deployment), '2');
 
-function openingDigest(place: CataloguePlace, address: MailboxAddress): string {
-  return TypedDataEncoder.hash(domainOf(place), openingTypes, { mailboxId: mailboxIdOf(address) });
+function openingDigest(deployment: CatalogueDeployment, address: MailboxAddress): string {
+  return TypedDataEncoder.hash(domainOf(deployment), openingTypes, { mailboxId: mailboxIdOf(address) });
 }
 
-function readingDigest(place: CataloguePlace, address: MailboxAddress, reader: Hex): string {
-  return TypedDataEncoder.hash(domainOf(place), readingTypes, { mailboxId: mailboxIdOf(address), reader });
+function readingDigest(deployment: CatalogueDeployment, address: MailboxAddress, reader: Hex): string {
+  return TypedDataEncoder.hash(domainOf(deployment), readingTypes, { mailboxId: mailboxIdOf(address), reader });
 }
 
-function letterDigest(place: CataloguePlace, letter: Omit<Letter, 'signature' | 'keySignature'>): string {
+function letterDigest(deployment: CatalogueDeployment, letter: Omit<Letter, 'signature' | 'keySignature'>): string {
   const { author, serial, rules, box } = letter;
   const { access, named } = rules ?? { access: '', named: [] };
   const boxHash = sha256(fromHex(box));
-  return TypedDataEncoder.hash(domainOf(place), letterTypes, { mailboxId: mailboxIdOf(letter), author, serial, access, named, boxHash });
+  return TypedDataEncoder.hash(domainOf(deployment), letterTypes, {
+    mailboxId: mailboxIdOf(letter),
+    author,
+    serial,
+    access,
+    named,
+    boxHash,
+  });
 }

@@ -41,7 +41,7 @@ const ifWellFormed = { when: ({ issues }: z.core.ParsePayload) => issues.length 
 
 export const nodeCardSchema = contentSchema
   .extend({ signature: hexOfLength(64) })
-  .refine(isAtOnePlace, { ...ifWellFormed, error: 'all roles must be at the address of the node' })
+  .refine(isOnOneHost, { ...ifWellFormed, error: 'all roles must be at the address of the node' })
   .refine(hasDistinctKeys, { ...ifWellFormed, error: 'all keys must differ' })
   .refine(isSigned, { ...ifWellFormed, error: 'must be signed by its authority' });
 
@@ -81,7 +81,7 @@ function isSigned(card: NodeCard): boolean {
  * Whether all services of the card are on the node's host.
  * The operators who approve a node see only its URL, so the card must not name another host.
  */
-function isAtOnePlace({ url, authority, storage, validators }: CardContent): boolean {
+function isOnOneHost({ url, authority, storage, validators }: CardContent): boolean {
   const urls = nodeUrls(url);
   const { hostname } = new URL(url);
   const root = authority.authority;

@@ -7,7 +7,7 @@ import type { NetworkContent, NetworkNode } from '../network-file.ts';
 import { nodeUrls } from './urls.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;
-type Place = Pick<NetworkNode, 'url' | 'authority'>;
+type ServiceLocation = Pick<NetworkNode, 'url' | 'authority'>;
 
 /**
  * Returns the network file's content with all services of `node` at the node's address. Older markets are updated too, so that their offers
@@ -22,7 +22,7 @@ export function movedContent(content: Content, node: NetworkNode): Content {
     ...market,
     proxies: market.proxies.map((proxy) => {
       const position = node.storage.indexOf(proxy.signingKey);
-      return position < 0 ? proxy : placed(proxy, urls.storage(position), node);
+      return position < 0 ? proxy : relocated(proxy, urls.storage(position), node);
     }),
   }));
   const moved: Content = {
@@ -32,7 +32,7 @@ export function movedContent(content: Content, node: NetworkNode): Content {
     nodes: replaced(nodes, former, node),
   };
   if (authorities !== undefined && card !== undefined) {
-    moved.authorities = { ...authorities, members: replaced(authorities.members, card, placed(card, urls.authority, node)) };
+    moved.authorities = { ...authorities, members: replaced(authorities.members, card, relocated(card, urls.authority, node)) };
     if (content.pkg.url === card.url) moved.pkg = { ...content.pkg, url: urls.authority };
   }
   // If this node's root certificate was also the network's, update both. Older releases trust only the network's root for chain endpoints.
@@ -41,7 +41,7 @@ export function movedContent(content: Content, node: NetworkNode): Content {
   return moved;
 }
 
-function placed<Service extends Place>(service: Service, url: string, { authority }: Place) {
+function relocated<Service extends ServiceLocation>(service: Service, url: string, { authority }: ServiceLocation) {
   const { authority: _former, ...kept } = service;
   return { ...kept, url, ...(authority && { authority }) };
 }

@@ -238,10 +238,10 @@ function nextMarket(markets: readonly TradeMarket[], companies: readonly Company
   // A small network takes two storage nodes from the first companies. Prefer those that run two already.
   offers.sort((left, right) => right.storage.length - left.storage.length || right.inUse - left.inUse);
   const layout = storageLayout(offers.map((offer) => Array.from({ length: nodeStorageMax }, (_, position) => ({ offer, position }))));
-  const proxies = layout.nodes.map(({ offer, position }, place) => {
+  const proxies = layout.nodes.map(({ offer, position }, proxyPosition) => {
     const proxy = offer.storage[position];
     if (proxy === undefined) throw addressNeeded(offer.name);
-    return { ...proxy, index: place + 1 };
+    return { ...proxy, index: proxyPosition + 1 };
   });
   if (proxies.length === newest.proxies.length && proxies.every(({ signingKey }) => isInUse(signingKey))) return null;
   if (!isDistinct(proxiesOfAll([...markets, { proxies }]).map(({ account }) => account)))

@@ -11,7 +11,7 @@ import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
 import { missingFrom, shownUrl } from '../authorities/call-words.ts';
-import { lostNamesWords } from '../authorities/changes/list.ts';
+import { lostNamesWarnings } from '../authorities/changes/list.ts';
 import { isSameIssuer } from '../network-certificates.ts';
 import type { AuthorityCard, TradeMarket } from '../network-file.ts';
 import { proxiesOfAll } from '../network-proxies.ts';
@@ -21,38 +21,43 @@ import { planCode, planId } from './plan.ts';
 import { companiesIn, locksOutOlderMembers, type PlanEffects, withAccount } from './plan-effects.ts';
 import { approversOf, type PlanStep } from './plan-steps.ts';
 
-const lockOutWords = say`Members with an older version of Vouchsafe lose their last chain node. They cannot trade until they update.`;
+const lockOutWarning = say`Members with an older version of Vouchsafe lose their last chain node. They cannot trade until they update.`;
 
-export function planWords(effects: PlanEffects): Sentence {
+export function describePlan(effects: PlanEffects): Sentence {
   const { plan, start, authorities, payees } = effects;
   const proposer = proposerOf(effects);
-  if (plan.ceremony !== undefined) return ceremonyWords(effects);
-  const words = [say`${proposer} wants to change the network "${start.name}".`, ...plan.cards.flatMap((card) => cardWords(effects, card))];
+  if (plan.ceremony !== undefined) return describeCeremonyPlan(effects);
+  const sentences = [
+    say`${proposer} wants to change the network "${start.name}".`,
+    ...plan.cards.flatMap((card) => describeNodeChanges(effects, card)),
+  ];
   const leaving = companiesIn(start).filter(({ account }) => withAccount(authorities, account) === undefined);
-  for (const { name, url } of leaving) words.push(say`${name} (${new URL(url).host}) leaves.`);
+  for (const { name, url } of leaving) sentences.push(say`${name} (${new URL(url).host}) leaves.`);
   if (effects.changesShares) {
     const names = authorities.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
-    words.push(say`These authorities get new shares: ${names}.`);
-    words.push(say`The majority will be ${majorityOf(authorities.length)} of ${authorities.length}.`);
-    words.push(...lostNamesWords(start.authorities.members, authorities));
+    sentences.push(say`These authorities get new shares: ${names}.`);
+    sentences.push(say`The majority will be ${majorityOf(authorities.length)} of ${authorities.length}.`);
+    sentences.push(...lostNamesWarnings(start.authorities.members, authorities));
   }
-  words.push(...validatorWords(effects), ...storageWords(effects), ...chainWords(effects));
-  if (payees.length > 0) words.push(say`The treasury pays ${payees.length} coins to the joining companies, for their transactions.`);
-  words.push(...layoutLimits(authorities.length));
-  if (authorities.length === 1) return listed(words, ' ');
+  sentences.push(...describeValidatorChanges(effects), ...describeStorageChanges(effects), ...describeChainChanges(effects));
+  if (payees.length > 0) sentences.push(say`The treasury pays ${payees.length} coins to the joining companies, for their transactions.`);
+  sentences.push(...layoutLimits(authorities.length));
+  if (authorities.length === 1) return listed(sentences, ' ');
   const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
   const witnesses = [...new Set([proposer, ...owners])].join(', ');
-  words.push(say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`);
+  sentences.push(
+    say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`,
+  );
   // A joining company must call the other companies too.
   // It has not verified the network's current state, so the proposer could have put its own keys under their names.
   const others = authorities.map(({ name }) => name).filter((name) => name !== proposer && !owners.includes(name));
-  if (payees.length > 0 && others.length > 0) words.push(say`If your company is joining, also call these: ${others.join(', ')}.`);
-  return listed(words, ' ');
+  if (payees.length > 0 && others.length > 0) sentences.push(say`If your company is joining, also call these: ${others.join(', ')}.`);
+  return listed(sentences, ' ');
 }
 
-function ceremonyWords(effects: PlanEffects): Sentence {
+function describeCeremonyPlan(effects: PlanEffects): Sentence {
   const { plan, start } = effects;
-  const words = [
+  const sentences = [
     say`${proposerOf(effects)} wants to replace the proving keys of the network "${start.name}" in a ceremony.`,
     plan.ceremony?.powers
       ? say`Phase 1 is a public file, which your node checks. Every node contributes to phase 2.`
@@ -61,14 +66,14 @@ function ceremonyWords(effects: PlanEffects): Sentence {
     say`Earlier requests keep the old keys. All companies must approve, and keep their nodes running.`,
     say`The proposal has the code ${planCode(planId(plan))}.`,
   ];
-  return listed(words, ' ');
+  return listed(sentences, ' ');
 }
 
 export function proposerOf(effects: PlanEffects): string {
   return nameOf(effects, effects.plan.proposer);
 }
 
-export function stepWords({ plan, validatorLists }: PlanEffects, step: PlanStep): Sentence {
+export function describePlanStep({ plan, validatorLists }: PlanEffects, step: PlanStep): Sentence {
   switch (step.kind) {
     case 'list':
       return say`Listing the nodes in the network file.`;
@@ -85,7 +90,7 @@ export function stepWords({ plan, validatorLists }: PlanEffects, step: PlanStep)
 
 export function confirmationNeeded(): AppError {
   return new AppError('PLAN_NEEDS_CONFIRMATION', {
-    what: lockOutWords,
+    what: lockOutWarning,
     consequence: 'Nothing was proposed.',
     remedy: 'Ask all members to update. Then confirm the change, in the app or with `--lock-out-older-members`.',
   });
@@ -95,7 +100,7 @@ function nameOf(effects: PlanEffects, account: Hex): string {
   return (withAccount(approversOf(effects), account) as AuthorityCard).name;
 }
 
-function cardWords(effects: PlanEffects, card: NodeCard): Sentence[] {
+function describeNodeChanges(effects: PlanEffects, card: NodeCard): Sentence[] {
   const { start } = effects;
   const { account, authority: root } = card.authority;
   const name = nameOf(effects, account);
@@ -103,47 +108,47 @@ function cardWords(effects: PlanEffects, card: NodeCard): Sentence[] {
   const node = withAccount(start.nodes, account);
   if (known === undefined) return [say`${name} joins, with its node at ${card.url}.`];
   if (node === undefined) return [say`${name} runs its services as a node at ${card.url}.`];
-  const words = [];
-  if (node.url !== card.url) words.push(say`${name} moves from ${node.url} to ${card.url}.`);
-  if (!isSameIssuer(node.authority, root)) words.push(say`${name} gets a new certificate.`);
-  if (node.validators.join() !== card.validators.map(({ key }) => key).join()) words.push(say`${name} gets new validator keys.`);
-  return words;
+  const sentences = [];
+  if (node.url !== card.url) sentences.push(say`${name} moves from ${node.url} to ${card.url}.`);
+  if (!isSameIssuer(node.authority, root)) sentences.push(say`${name} gets a new certificate.`);
+  if (node.validators.join() !== card.validators.map(({ key }) => key).join()) sentences.push(say`${name} gets new validator keys.`);
+  return sentences;
 }
 
-function validatorWords({ plan, validatorLists }: PlanEffects): Sentence[] {
+function describeValidatorChanges({ plan, validatorLists }: PlanEffects): Sentence[] {
   const next = validatorLists.at(-1);
   if (next === undefined) return [];
   const counted = (validators: readonly ListedValidator[]) =>
     [...Map.groupBy(validators, hostAndPort)].map(([address, { length }]) => `${address} (${length})`).join(', ');
   const removed = counted(missingFrom(next.flat(), plan.start.validators.flat()));
   const added = counted(missingFrom(plan.start.validators.flat(), next.flat()));
-  const words = [];
-  if (removed) words.push(say`Remove validators at ${removed}.`);
-  if (added) words.push(say`Add validators at ${added}.`);
-  return [...words, say`The chain will have ${next.flat().length} validators in ${next.length} groups.`];
+  const sentences = [];
+  if (removed) sentences.push(say`Remove validators at ${removed}.`);
+  if (added) sentences.push(say`Add validators at ${added}.`);
+  return [...sentences, say`The chain will have ${next.flat().length} validators in ${next.length} groups.`];
 }
 
-function storageWords({ start, listed: { contracts }, market }: PlanEffects): Sentence[] {
+function describeStorageChanges({ start, listed: { contracts }, market }: PlanEffects): Sentence[] {
   const before = proxiesOfAll(start.contracts.markets);
-  const words = proxiesOfAll(contracts.markets).flatMap(({ signingKey, url }) => {
+  const sentences = proxiesOfAll(contracts.markets).flatMap(({ signingKey, url }) => {
     const moved = before.find((proxy) => proxy.signingKey === signingKey && proxy.url !== url);
     return moved === undefined ? [] : say`The storage node at ${shownUrl(moved.url)} moves to ${shownUrl(url)}.`;
   });
-  if (market === null) return words;
+  if (market === null) return sentences;
   const present = contracts.markets.at(-1) as TradeMarket;
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ url, signingKey }) => ({ url: shownUrl(url), signingKey }));
-  for (const { url } of missingFrom(nodes(market), nodes(present))) words.push(say`Remove the storage node at ${url}.`);
-  for (const { url } of missingFrom(nodes(present), nodes(market))) words.push(say`Add the storage node at ${url}.`);
-  words.push(say`Open a new market, in which a delivery needs ${market.threshold} of ${market.proxies.length} storage nodes.`);
-  if (market.threshold !== present.threshold) words.push(say`In the current market, a delivery needs ${present.threshold}.`);
-  return words;
+  for (const { url } of missingFrom(nodes(market), nodes(present))) sentences.push(say`Remove the storage node at ${url}.`);
+  for (const { url } of missingFrom(nodes(present), nodes(market))) sentences.push(say`Add the storage node at ${url}.`);
+  sentences.push(say`Open a new market, in which a delivery needs ${market.threshold} of ${market.proxies.length} storage nodes.`);
+  if (market.threshold !== present.threshold) sentences.push(say`In the current market, a delivery needs ${present.threshold}.`);
+  return sentences;
 }
 
-function chainWords(effects: PlanEffects): Sentence[] {
+function describeChainChanges(effects: PlanEffects): Sentence[] {
   const { start, settled } = effects;
-  const words = missingFrom(settled.chain.rpcUrls, start.chain.rpcUrls).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
-  for (const url of missingFrom(start.chain.rpcUrls, settled.chain.rpcUrls)) words.push(say`Add the chain node at ${shownUrl(url)}.`);
-  if (start.checkpoint === undefined) words.push(say`The network gets its first checkpoint. Programs then accept only proved answers.`);
-  if (locksOutOlderMembers(effects)) words.push(lockOutWords);
-  return words;
+  const sentences = missingFrom(settled.chain.rpcUrls, start.chain.rpcUrls).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
+  for (const url of missingFrom(start.chain.rpcUrls, settled.chain.rpcUrls)) sentences.push(say`Add the chain node at ${shownUrl(url)}.`);
+  if (start.checkpoint === undefined) sentences.push(say`The network gets its first checkpoint. Programs then accept only proved answers.`);
+  if (locksOutOlderMembers(effects)) sentences.push(lockOutWarning);
+  return sentences;
 }

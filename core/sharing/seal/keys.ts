@@ -32,8 +32,8 @@ const offeredSealSchema = z.object({ version: z.literal(1), box: hexOfLength(INN
 export type OfferedSeal = z.infer<typeof offeredSealSchema>;
 
 /** Reads the field `seal` of an offer's JSON description. Returns null if the offer is not sealed. */
-export function sealIn(words: string): OfferedSeal | null {
-  return offeredSealSchema.safeParse(Object(tryParseJson(words)).seal).data ?? null;
+export function sealIn(description: string): OfferedSeal | null {
+  return offeredSealSchema.safeParse(Object(tryParseJson(description)).seal).data ?? null;
 }
 
 const labelOf = (offerId: bigint): BoxLabel => ({ purpose: 'inner-key', context: toBigEndian(offerId, 32) });
@@ -47,8 +47,8 @@ export async function offerInnerKey(random: Random, partnerKey: Hex, offerId: bi
  * Decrypts the inner key in an offer's description. Returns null if there is no box for `partnerKey`.
  * Anybody can make such a box, so success does not show who sent it.
  */
-export async function openInnerKey(partnerKey: MessageKey, offerId: bigint, words: string): Promise<Uint8Array | null> {
-  const seal = sealIn(words);
+export async function openInnerKey(partnerKey: MessageKey, offerId: bigint, description: string): Promise<Uint8Array | null> {
+  const seal = sealIn(description);
   if (seal === null) return null;
   return openBox(partnerKey, labelOf(offerId), fromHex(seal.box)).catch((error: unknown) => {
     // A seal of this version never comes in a newer box format, so treat such a box as invalid.

@@ -18,9 +18,11 @@ export function isSealedTrade(price: bigint, requestDescription: string, offerDe
 
 /** Reads a sale from the chain, and applies {@link isSealedTrade}. */
 export async function isSealedSale(
-  trade: Pick<TradeReader, 'request' | 'requestWords' | 'offerWords'>,
+  trade: Pick<TradeReader, 'request' | 'requestDescription' | 'publishedOffer'>,
   { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,
 ): Promise<boolean> {
   const request = await trade.request(requestId);
-  return request !== null && isSealedTrade(request.price, await trade.requestWords(requestId), (await trade.offerWords(offerId)).words);
+  return (
+    request !== null && isSealedTrade(request.price, await trade.requestDescription(requestId), (await trade.publishedOffer(offerId)).words)
+  );
 }

@@ -13,14 +13,16 @@ import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { firstRecords, type RecordAddresses } from '../chain.ts';
 import { contractDomain, hexOfLength } from '../enrolment.ts';
 import { isDigestSignedBy, signDigest } from '../signatures.ts';
-import { listingWords } from './listing.ts';
+import { listingDescriptionSchema } from './listing.ts';
 
 export const LISTING_BYTES_MAX = 8192;
 /** The maximum number of entries that a proxy stores, including empty entries. A client reads no more than this from any one proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 
-export const listingSchema = listingWords((lengthMax) => z.string().max(lengthMax)).extend({ terms: hexOfLength(32).nullable() });
+export const listingSchema = listingDescriptionSchema((lengthMax) => z.string().max(lengthMax)).extend({
+  terms: hexOfLength(32).nullable(),
+});
 export type Listing = z.infer<typeof listingSchema>;
 
 /** The body of `PUT /v2/catalogue` on a proxy. */
@@ -30,7 +32,7 @@ export const entrySchema = z.strictObject({
   owner: hexOfLength(20),
   serial: z.int().min(1),
   /** A listing as JSON. An empty string removes the listing. */
-  words: z.string().refine((words) => words === '' || listingIn(words) !== null),
+  words: z.string().refine((json) => json === '' || listingIn(json) !== null),
   signature: hexOfLength(65),
 });
 export type Entry = z.infer<typeof entrySchema>;
@@ -47,33 +49,33 @@ export const pageSchema = z.object({
 export type CataloguePage = z.infer<typeof pageSchema>;
 
 /** The chain id and contract addresses of a network. An entry's signature is valid only for that network. */
-export interface CataloguePlace extends RecordAddresses {
+export interface CatalogueDeployment extends RecordAddresses {
   readonly chainId: bigint;
 }
 
 /** Parses a listing from JSON. Returns null if it is invalid. */
-export function listingIn(words: string): Listing | null {
-  if (!words.isWellFormed() || utf8(words).length > LISTING_BYTES_MAX) return null;
-  return listingSchema.safeParse(tryParseJson(words)).data ?? null;
+export function listingIn(json: string): Listing | null {
+  if (!json.isWellFormed() || utf8(json).length > LISTING_BYTES_MAX) return null;
+  return listingSchema.safeParse(tryParseJson(json)).data ?? null;
 }
 
 /** Serializes a listing as JSON. Omits columns from the end until the JSON fits into `LISTING_BYTES_MAX`. */
-export function wordsOfListing(listing: Listing): string {
+export function serializeListing(listing: Listing): string {
   for (let count = listing.columns.length; ; count--) {
-    const words = JSON.stringify({ ...listing, columns: listing.columns.slice(0, count), moreColumns: listing.columns.length - count });
-    if (count <= 1 || utf8(words).length <= LISTING_BYTES_MAX) return words;
+    const json = JSON.stringify({ ...listing, columns: listing.columns.slice(0, count), moreColumns: listing.columns.length - count });
+    if (count <= 1 || utf8(json).length <= LISTING_BYTES_MAX) return json;
   }
 }
 
 type Content = Pick<Entry, 'datasetId' | 'serial' | 'words'>;
 
-export function signEntry(account: ChainAccount, place: CataloguePlace, content: Content): Entry {
-  const signature = signDigest(account, digestOf(place, content));
+export function signEntry(account: ChainAccount, deployment: CatalogueDeployment, content: Content): Entry {
+  const signature = signDigest(account, digestOf(deployment, content));
   return { version: 2, ...content, owner: account.address, signature };
 }
 
-export function isEntrySigned(entry: Entry, place: CataloguePlace): boolean {
-  return isDigestSignedBy(entry.owner, entry.signature, digestOf(place, entry));
+export function isEntrySigned(entry: Entry, deployment: CatalogueDeployment): boolean {
+  return isDigestSignedBy(entry.owner, entry.signature, digestOf(deployment, entry));
 }
 
 const entryTypes = {
@@ -84,8 +86,8 @@ const entryTypes = {
   ],
 };
 
-function digestOf(place: CataloguePlace, { datasetId, serial, words }: Content): string {
-  return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), entryTypes, { datasetId, serial, words });
+function digestOf(deployment: CatalogueDeployment, { datasetId, serial, words }: Content): string {
+  return TypedDataEncoder.hash(contractDomain(deployment.chainId, firstRecords(deployment), '2'), entryTypes, { datasetId, serial, words });
 }
 
 /** Returns the lookup key of an entry. The key includes the owner's address, so nobody can replace another owner's entry. */

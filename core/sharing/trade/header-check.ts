@@ -16,7 +16,7 @@ import { headerHash } from '../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 
 /** The chain id, and the address of the contract that stores the records of datasets. */
-export interface RecordPlace {
+export interface RecordDeployment {
   readonly chainId: bigint;
   readonly dataRecords: Hex;
 }
@@ -31,7 +31,7 @@ export type HeaderReading =
 
 /** Returns the identity under which a dataset is encrypted. In identity-based encryption, this text serves as the public key. */
 export function identityOfDataset(
-  { chainId, dataRecords }: RecordPlace,
+  { chainId, dataRecords }: RecordDeployment,
   { owner, datasetId, holder = dataRecords }: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>,
 ): string {
   return formatIdentity({ kind: 'dataset', chainId, contract: holder, pseudonym: owner, datasetId });
@@ -40,7 +40,7 @@ export function identityOfDataset(
 /** Reads an encoded header and its context, and compares them with the record. */
 export function readHeader(
   engine: PairingEngine,
-  place: RecordPlace,
+  deployment: RecordDeployment,
   record: ChainDataRecord,
   encoded: { readonly header: Hex; readonly context: Hex },
 ): HeaderReading {
@@ -58,7 +58,7 @@ export function readHeader(
     context.datasetId !== record.datasetId ||
     context.owner !== record.owner ||
     BigInt(context.datasetRoot) !== record.datasetRoot ||
-    context.ownerIdentity !== identityOfDataset(place, record)
+    context.ownerIdentity !== identityOfDataset(deployment, record)
   )
     return { kind: 'misleading', reason: say`it belongs to another dataset` };
   const { plaintextLength, chunkSize } = context;

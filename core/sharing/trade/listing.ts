@@ -8,7 +8,7 @@ import { extentShape } from '../../dataset/table/extent.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../proofs/conditions/words.ts';
 
 /** Returns the schema of a listing. The listing's text fields use `text(lengthMax)` as their schema. */
-export function listingWords(text: (lengthMax: number) => z.ZodString) {
+export function listingDescriptionSchema(text: (lengthMax: number) => z.ZodString) {
   return z.strictObject({
     title: text(TITLE_LENGTH_MAX).trim().min(1),
     columns: z

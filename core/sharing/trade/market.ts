@@ -46,7 +46,7 @@ export interface TradeOffer {
 }
 
 /** The data that an owner published with an offer. */
-export interface OfferWords {
+export interface PublishedOfferData {
   readonly grantHash: Hex;
   /** The hash of the positions and descriptions of the offered columns. This hash is a public input of the offer's proof. */
   readonly answer: bigint;
@@ -65,12 +65,12 @@ export interface DatasetUse {
 export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
   /** Returns the requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
-  requestWords(requestId: Hex): Promise<string>;
+  requestDescription(requestId: Hex): Promise<string>;
   /** Returns the ids of the matching requests, oldest first. */
   requestIds(filter?: { readonly buyer?: Hex }): Promise<Hex[]>;
   offer(offerId: bigint): Promise<TradeOffer | null>;
   /** Returns the data published with an offer. If the offer was made more than once, returns the latest version. */
-  offerWords(offerId: bigint): Promise<OfferWords>;
+  publishedOffer(offerId: bigint): Promise<PublishedOfferData>;
   /** Returns the ids of the matching offers, oldest first. */
   offerIds(filter: { readonly requestId?: Hex; readonly owner?: Hex; readonly datasetId?: Hex }): Promise<bigint[]>;
   /** Returns the offers that were bought and have not ended, oldest first. */

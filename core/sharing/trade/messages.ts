@@ -101,22 +101,22 @@ const receiptTypes = {
 };
 
 /** The chain id and the address of a market. A receipt's signature is valid only for that market. */
-export interface MarketPlace {
+export interface MarketDeployment {
   readonly chainId: bigint;
   readonly market: Hex;
 }
 
 /** Signs a proxy's receipt for the grant of an offer. */
-export function signReceipt(account: ChainAccount, place: MarketPlace, offer: bigint, grantHash: Hex): Hex {
-  return signDigest(account, receiptDigest(place, offer, grantHash));
+export function signReceipt(account: ChainAccount, deployment: MarketDeployment, offer: bigint, grantHash: Hex): Hex {
+  return signDigest(account, receiptDigest(deployment, offer, grantHash));
 }
 
 /** Returns whether `account` signed this receipt. The signature must have its canonical encoding, because the market accepts no other. */
-export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
-  return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
+export function isReceiptOf(account: Hex, receipt: Hex, deployment: MarketDeployment, offer: bigint, grantHash: Hex): boolean {
+  return isDigestSignedBy(account, receipt, receiptDigest(deployment, offer, grantHash));
 }
 
-function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHash: Hex): string {
+function receiptDigest({ chainId, market }: MarketDeployment, offer: bigint, grantHash: Hex): string {
   return TypedDataEncoder.hash(contractDomain(chainId, market, '2'), receiptTypes, { offerId: offer, grantHash });
 }
 
@@ -124,8 +124,8 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
  * Hashes an offer's description. The buyer passes the hash to the contract's function `buy`.
  * That function refuses the payment if the owner has changed the offer.
  */
-export function describedHash(mappingHash: bigint, words: string): Hex {
-  return toHex(keccak_256(concatBytes(toBigEndian(mappingHash, 32), utf8(words))));
+export function describedHash(mappingHash: bigint, description: string): Hex {
+  return toHex(keccak_256(concatBytes(toBigEndian(mappingHash, 32), utf8(description))));
 }
 
 /** The response to `GET /v2/limits`: the caller's storage quota at a storage node. */

@@ -26,7 +26,7 @@ import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { deliverySchema } from '../listings/delivery.ts';
 import { proxyShareLabel } from '../proxy-messages.ts';
 import { failureToReport, resultsOf } from '../service-ports.ts';
-import { bring, type Machine } from '../workflow.ts';
+import { type Machine, submitOrAcceptDone } from '../workflow.ts';
 import { fromBalance } from './from-balance.ts';
 import { depositOf, marketOutcomes, type TradeRequest } from './market.ts';
 import { isReceiptOf } from './messages.ts';
@@ -103,9 +103,9 @@ export interface SalePorts {
   /**
    * Uploads the offer's terms of use to the proxies. `description` is the offer's JSON description, which contains the hash of the terms.
    */
-  leaveTerms(words: string): Promise<void>;
+  leaveTerms(description: string): Promise<void>;
   /** Uploads the preview that `description` names, if any. A proxy accepts a preview only after it has the offer's grant. */
-  leavePreview(words: string): Promise<void>;
+  leavePreview(description: string): Promise<void>;
   /**
    * Throws if the offer must not be sent any more.
    * It is called just before sending, because the network can delay the earlier steps indefinitely.
@@ -166,18 +166,18 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
 }
 
 async function makeGrant(
-  { place, engine, parameters, random }: TradeTools,
+  { deployment, engine, parameters, random }: TradeTools,
   { dataset, request }: SalePorts,
   offer: string,
 ): Promise<Pick<GrantedWork, 'context' | 'grant' | 'grantHash' | 'shareBoxes'>> {
-  const { market, chainId } = place;
+  const { market, chainId } = deployment;
   const offerId = BigInt(offer);
   const context: GrantContext = {
     chainId,
     contract: market.address,
     offerId,
     ownerIdentity: contextOfDataset(dataset).ownerIdentity,
-    receiverIdentity: receiverOf(place, request.buyer, offerId),
+    receiverIdentity: receiverOf(deployment, request.buyer, offerId),
     headerHash: dataset.headerHash,
   };
   const key = generateReEncryptionKey(engine, parameters, datasetKeyOf(engine, dataset), context, random);
@@ -205,8 +205,8 @@ const uploadOnce = createSharedTasks<void>();
  * @throws AppError `OFFER_RECEIPTS_MISSING` or a proxy's error, if too few proxies sign
  */
 async function collectReceipts(tools: TradeTools, ports: SalePorts, work: GrantedWork): Promise<readonly Hex[]> {
-  const { place, proxies, keysOf } = tools;
-  const { market, chainId } = place;
+  const { deployment, proxies, keysOf } = tools;
+  const { market, chainId } = deployment;
   const offerId = BigInt(work.offerId);
   const { requestId, grant, context } = work;
   const sign = async (proxy: SaleProxy, position: number, signal: AbortSignal): Promise<Hex> => {
@@ -273,7 +273,7 @@ async function sendOffer(
     await requireStillWanted();
     return outbox.performAgain(`offer-${work.offerId}`, account, { contract: 'tradeMarket', method: 'offer', arguments: [offer], value });
   };
-  await bring(
+  await submitOrAcceptDone(
     async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
     () => fromBalance(depositOf(request), () => trade.balanceOf(account.address), send),
   );

@@ -19,14 +19,14 @@ const claimShape = z.object({ version: z.literal(PREVIEW_VERSION), level: previe
 export type PreviewClaim = z.infer<typeof claimShape>;
 
 /** Reads the claim in an offer's description. It is `unknown` if this program cannot check it, and null if the offer has none. */
-export function claimIn(words: string): PreviewClaim | 'unknown' | null {
-  const { preview = null } = Object(tryParseJson(words)) as { readonly preview?: unknown };
+export function claimIn(description: string): PreviewClaim | 'unknown' | null {
+  const { preview = null } = Object(tryParseJson(description)) as { readonly preview?: unknown };
   return preview === null ? null : (claimShape.safeParse(preview).data ?? 'unknown');
 }
 
 /** Returns the claim that a buyer and a judge check after delivery. Without one, the sale is checked against its record alone. */
-export function bindingClaimIn(words: string): PreviewClaim | null {
-  const claim = claimIn(words);
+export function bindingClaimIn(description: string): PreviewClaim | null {
+  const claim = claimIn(description);
   return claim === 'unknown' ? null : claim;
 }
 

@@ -202,7 +202,7 @@ async function refunded(tools: TradeTools, work: BoughtWork): Promise<BoughtWork
  * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
  */
 async function fetchFile(
-  { engine, place, holders, keysOf, transfer }: TradeTools,
+  { engine, deployment, holders, keysOf, transfer }: TradeTools,
   { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
   work: BoughtWork,
   record: ChainDataRecord,
@@ -211,14 +211,14 @@ async function fetchFile(
   const asked = holders(keysOf(work.pseudonymIndex));
   const reportFaulty = (position: number) => {
     // Report only proxies of the offer's market, because a report identifies a proxy by its number there.
-    if (position < place.market.proxies.length) onFaultyProxy?.(position + 1);
+    if (position < deployment.market.proxies.length) onFaultyProxy?.(position + 1);
   };
   const failures: AppError[] = [];
   for await (const response of resultsOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
     try {
       if ('failure' in response) throw response.failure;
       const given = { header: toHex(response.value.header), context: toHex(response.value.context) };
-      const reading = readHeader(engine, place, record, given);
+      const reading = readHeader(engine, deployment, record, given);
       if (reading.kind === 'misleading') throw misleading(reading.reason);
       if (reading.kind === 'other') {
         reportFaulty(response.position);
@@ -256,8 +256,8 @@ function misleading(reason: ReturnType<typeof say>): AppError {
  * the data is safe if the proxy still has the offer's grant (the public part of its re-encryption key). @throws AppError `OFFER_DATA_GONE`,
  * or a proxy's error if none has answered
  */
-async function requireStillKept({ place, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
-  const { threshold } = place.market;
+async function requireStillKept({ deployment, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
+  const { threshold } = deployment.market;
   const asked = proxies(keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];
   let kept = 0;
@@ -315,9 +315,9 @@ async function openHeader(
   offer: TradeOffer,
   record: ChainDataRecord,
 ): Promise<{ readonly key: Uint8Array | null; readonly keyDelivery: KeyDelivery }> {
-  const { engine, parameters, place, pkg, keysOf } = tools;
+  const { engine, parameters, deployment, pkg, keysOf } = tools;
   const keys = keysOf(work.pseudonymIndex);
-  const receiverIdentity = receiverOf(place, offer.buyer, offer.offerId);
+  const receiverIdentity = receiverOf(deployment, offer.buyer, offer.offerId);
   const key = await pkg.identityKey(keys, receiverIdentity);
   const faulty = new Set<number>();
   const opened = await openWithFragments(tools, work, { key, receiverIdentity, record }, faulty);
@@ -332,14 +332,14 @@ async function openHeader(
 }
 
 async function openWithFragments(
-  { engine, parameters, place, trade, proxies, keysOf }: TradeTools,
+  { engine, parameters, deployment, trade, proxies, keysOf }: TradeTools,
   work: Extract<BoughtWork, { state: 'bought' }>,
   { key, receiverIdentity, record }: { readonly key: IdentityKey; readonly receiverIdentity: string; readonly record: ChainDataRecord },
   faulty: Set<number>,
 ): Promise<{ readonly key: Uint8Array; readonly verified: number[] } | null> {
   const offerId = BigInt(work.offerId);
-  const { threshold, proxies: named } = place.market;
-  const { grantHash: offered } = await trade.offerWords(offerId);
+  const { threshold, proxies: named } = deployment.market;
+  const { grantHash: offered } = await trade.publishedOffer(offerId);
   const recorded = { headerHash: record.headerHash, grantHash: offered, threshold, proxies: named.length, receiverIdentity };
   const sourceContext = decodeSourceContext(fromHex(work.context));
   const header = decodeHeader(engine, fromHex(work.header));

@@ -8,7 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
-import { parseRequirement, publishedWords, type Requirement } from '../../proofs/conditions/words.ts';
+import { parseRequirement, type Requirement, serializeForPublishing } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import { documentFamily } from '../documents.ts';
 import { hexOfLength } from '../enrolment.ts';
@@ -51,13 +51,13 @@ export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requiremen
 
 /** Creates the draft of a request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */
 export function draftRequest(
-  { place, random }: Pick<TradeTools, 'place' | 'random'>,
+  { deployment, random }: Pick<TradeTools, 'deployment' | 'random'>,
   { account, index }: PseudonymKeys,
   requirement: Requirement,
   terms: StoredTerms,
   salt = toHex(random.bytes(32)),
 ): RequestWork {
-  const words = publishedWords(requirement);
+  const words = serializeForPublishing(requirement);
   if (words === null)
     throw new AppError('REQUIREMENT_INVALID', {
       what: 'The text of the request is too long for the market.',
@@ -70,7 +70,7 @@ export function draftRequest(
       consequence: 'Nothing was proved and nothing was published.',
       remedy: 'Set a higher price.',
     });
-  const requestId = tradeRequestId(place.chainId, place.market.address, account.address, salt);
+  const requestId = tradeRequestId(deployment.chainId, deployment.market.address, account.address, salt);
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }
 

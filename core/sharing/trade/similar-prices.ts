@@ -13,8 +13,8 @@ export interface PastRequest {
  * Finds the requests in `past` that are similar to `requirement`. Returns one price for each of their paid sales, lowest first.
  * Two requests are similar if they have a keyword, a column name or a physical quantity in common.
  */
-export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {
-  const own = new Set(subjectsOf(words));
+export function similarPrices(requirement: Requirement, past: readonly PastRequest[]): bigint[] {
+  const own = new Set(subjectsOf(requirement));
   return past
     .filter((request) => subjectsOf(request.words).some((subject) => own.has(subject)))
     .flatMap(({ price, paid }) => Array.from({ length: paid }, () => BigInt(price)))

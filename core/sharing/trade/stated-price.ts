@@ -30,10 +30,10 @@ export function matchesStatedPrice(offerDescription: string, terms: RequestTerms
 
 /** Reads an offer and its request from the chain, and throws unless their prices match. @throws AppError `OFFER_OTHER_PRICE` */
 export async function requireStatedPrice(
-  trade: Pick<TradeReader, 'request' | 'offerWords'>,
+  trade: Pick<TradeReader, 'request' | 'publishedOffer'>,
   { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,
 ): Promise<void> {
-  const { words } = await trade.offerWords(offerId);
+  const { words } = await trade.publishedOffer(offerId);
   const request = await trade.request(requestId);
   assert(request !== null, 'an offer must answer a request');
   if (matchesStatedPrice(words, request)) return;

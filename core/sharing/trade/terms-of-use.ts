@@ -12,7 +12,7 @@ import { type Licence, licenceNames, licences, TERMS_LENGTH_MAX } from '../../ba
 import { visibleText } from '../../base/visible-text.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
-import { publishedWords, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
+import { PUBLISHED_JSON_BYTES_MAX, serializeForPublishing } from '../../proofs/conditions/words.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { Delivery } from '../listings/delivery.ts';
 import type { PreviewClaim } from './preview-claim.ts';
@@ -60,7 +60,7 @@ interface Description extends Stated, Partial<StatedPrice> {
 /** Writes an offer's JSON description. The lists of columns are cut to fit. Returns null if the rest is too long for the market. */
 export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description): string | null {
   const withColumns = (length: number) =>
-    publishedWords({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
+    serializeForPublishing({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
   const shortest = withColumns(0);
   if (shortest === null && stated.outliers?.columns.length) {
     const outliers = { ...stated.outliers, columns: stated.outliers.columns.slice(0, -1) };
@@ -71,11 +71,11 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     const { price: _, exclusiveUntil: __, ...rest } = stated;
     return describedOffer(mapping, { ...rest, rounding });
   }
-  return shortest && withColumns(WORDS_BYTES_MAX - utf8(shortest).length);
+  return shortest && withColumns(PUBLISHED_JSON_BYTES_MAX - utf8(shortest).length);
 }
 
 /** Parses the unproved fields from an offer's JSON description. A missing or malformed field becomes null. */
-export function statedIn(words: string): Stated {
+export function statedIn(description: string): Stated {
   const nothing = { terms: null, extent: null, rounding: null };
-  return statedShape.catch(nothing).parse(tryParseJson(words));
+  return statedShape.catch(nothing).parse(tryParseJson(description));
 }

@@ -21,14 +21,14 @@ import type { SaleProxies, TradePkg } from './ports.ts';
 import { nextTurn } from './turn.ts';
 
 /** The chain and the contracts on which a trade takes place. */
-export interface TradePlace extends RecordAddresses {
+export interface TradeDeployment extends RecordAddresses {
   readonly chainId: bigint;
   readonly market: TradeMarket;
 }
 
 export interface TradeTools {
   readonly documents: Documents;
-  readonly place: TradePlace;
+  readonly deployment: TradeDeployment;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
@@ -48,7 +48,7 @@ export interface TradeTools {
  * Returns the buyer's identity for one offer, a text that serves as its public key.
  * The proxies re-encrypt the dataset's key for this identity.
  */
-export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId: bigint): string {
+export function receiverOf({ chainId, market }: TradeDeployment, buyer: Hex, offerId: bigint): string {
   return formatIdentity({ kind: 'receive', chainId, contract: market.address, pseudonym: buyer, offerId });
 }
 

@@ -116,12 +116,12 @@ export class CallRouting {
   /** Handles one call of a window; never throws. */
   perform(window: string, channel: unknown, value: unknown): Promise<CallResponse<unknown>> {
     return responseOf(async () => {
-      const name = nameOf(channel);
+      const name = parseChannelName(channel);
       const open = this.#open.get(window) ?? 0;
       if (open >= openCallsMax || this.#rate.take(window) > 0) throw tooMany();
       this.#open.set(window, open + 1);
       try {
-        return await this.#route(name, requestOf(name, value));
+        return await this.#route(name, parseRequest(name, value));
       } finally {
         const left = (this.#open.get(window) as number) - 1;
         if (left === 0) this.#open.delete(window);
@@ -138,11 +138,11 @@ export class CallRouting {
       const handle = () => this.#handle(name, request, context);
       const response = contract[name].response.safeParse(await (this.#ports.withOutlets?.(name, request, handle) ?? handle()));
       if (response.success) return response.data;
-      this.#ports.log(`the answer to ${name} does not match the contract: ${response.error.issues.map(placeOf).join('; ')}`);
+      this.#ports.log(`the answer to ${name} does not match the contract: ${response.error.issues.map(describeIssue).join('; ')}`);
       throw new TypeError(`the answer to ${name} is malformed`);
     };
     if (cancellable === undefined) return work({ signal: new AbortController().signal, onProgress: () => undefined });
-    const about = aboutOf(name, request);
+    const about = findTaskItem(name, request);
     return this.#tasks.run({ kind: name, subject: this.#subjectOf(request) || (about?.id ?? ''), about, cancellable }, (run: TaskRun) =>
       work(run),
     );
@@ -233,8 +233,8 @@ export class CallRouting {
   }
 }
 
-function aboutOf(channel: ChannelName, request: Record<string, unknown>): AboutView | null {
-  const found = subjects.find(([beginning, field]) => channel.startsWith(beginning) && typeof request[field] === 'string');
+function findTaskItem(channel: ChannelName, request: Record<string, unknown>): AboutView | null {
+  const found = subjects.find(([prefix, field]) => channel.startsWith(prefix) && typeof request[field] === 'string');
   if (found === undefined) return null;
   const [, field, kind, side] = found;
   // Both owners and buyers use `offer.step`.
@@ -249,19 +249,19 @@ function savedName(name: string): string {
   return isNamedAsData(name) ? name : `${name}.csv`;
 }
 
-function nameOf(channel: unknown): ChannelName {
+function parseChannelName(channel: unknown): ChannelName {
   if (typeof channel === 'string' && Object.hasOwn(contract, channel)) return channel as ChannelName;
   throw refused(say`A window asked for something that does not exist.`);
 }
 
-function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
+function parseRequest(name: ChannelName, value: unknown): Record<string, unknown> {
   if (jsonLength(value) > callBytesMax) throw refused(say`The window sent too much data for ${name}.`);
   const request = contract[name].request.safeParse(value);
   if (request.success) return request.data as Record<string, unknown>;
   throw new AppError(
     'REQUEST_INVALID',
     {
-      what: say`The input is not valid: ${request.error.issues.slice(0, 3).map(placeOf).join('; ')}.`,
+      what: say`The input is not valid: ${request.error.issues.slice(0, 3).map(describeIssue).join('; ')}.`,
       consequence: 'Nothing was done and nothing was changed.',
       remedy: 'Correct it and try again.',
     },
@@ -281,7 +281,7 @@ function jsonLength(value: unknown): number {
   }
 }
 
-function placeOf({ path, message }: { readonly path: readonly PropertyKey[]; readonly message: string }): string {
+function describeIssue({ path, message }: { readonly path: readonly PropertyKey[]; readonly message: string }): string {
   return `${path.map(String).join('.')}: ${message}`.slice(0, 300);
 }
 

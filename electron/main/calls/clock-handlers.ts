@@ -5,10 +5,10 @@
  */
 import { confirmClock, jumpedDaysIn } from '../../../core/services/hosting/clock-jumps.ts';
 import type { Installation } from '../installation/installation.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { MainHandlers } from './call-routing.ts';
 
-export function clockHandlers({ installation, places }: { installation: Installation; places: UserPlaces }): MainHandlers {
+export function clockHandlers({ installation, places }: { installation: Installation; places: UserFolders }): MainHandlers {
   const folders = () => {
     const { profiles, networks, validators } = installation.state;
     return [

@@ -42,7 +42,7 @@ export async function askDelegate(
   const { withoutDelegate, funds } = contract[name];
   if (!delegates.has(profile) && withoutDelegate !== 'create') {
     if (withoutDelegate === 'empty') return [];
-    throw noneYet();
+    throw noFeedsYet();
   }
   if (name === 'source.connect') {
     const ask = async (method: ChannelName, value: unknown) => ports.ask(await delegates.of(profile), method, value, context);
@@ -105,7 +105,7 @@ function noBucket(): AppError {
   });
 }
 
-function noneYet(): AppError {
+function noFeedsYet(): AppError {
   return new AppError('NO_FEEDS_YET', {
     what: 'This profile has no sources, feeds or subscriptions.',
     consequence: 'Nothing was done.',

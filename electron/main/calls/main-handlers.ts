@@ -40,7 +40,7 @@ import type { JoinedValidators } from '../networks/joined-validators.ts';
 import { readNetworkText, viewOfNetworkFile, viewOfValidatorFile } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
 import { lastDayOf } from '../networks/unattended.ts';
-import { sampleFile, type UserPlaces } from '../places.ts';
+import { sampleFile, type UserFolders } from '../places.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { addGateway, type GatewayPorts } from '../profiles/gateways.ts';
 import { type Profiles, proverId } from '../profiles/profiles.ts';
@@ -61,7 +61,7 @@ import type { ChosenFiles } from './file-tokens.ts';
 interface HandlerParts extends GatewayPorts {
   readonly window: MainWindow;
   readonly installation: Installation;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   readonly services: Services;
   readonly logs: ServiceLogs;
   readonly tasks: Tasks;
@@ -87,7 +87,7 @@ interface HandlerParts extends GatewayPorts {
   readonly setAside: string | null;
 }
 
-const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]> = {
+const fileFilters: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]> = {
   data: [
     { name: 'CSV, Excel, Parquet, JSON, ZIP, gzip', extensions: [...dataEndings, ...archiveEndings] },
     { name: '*', extensions: ['*'] },
@@ -129,16 +129,16 @@ function appHandlers(parts: HandlerParts): MainHandlers {
   return {
     'app.get': () => {
       window.pageIsThere();
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'app.settings': async (change) => {
       if (change.startAtLogin !== undefined) await setStartAtLogin(change.startAtLogin);
-      const settings = { ...installation.state.settings, ...definedOf(change) };
+      const settings = { ...installation.state.settings, ...withoutUndefined(change) };
       installation.update({ settings });
       nativeTheme.themeSource = settings.theme;
       if (change.language !== undefined) languageChanged();
       if (change.keepRunning === false && lock.state === 'locked') await parts.delegates.stopAll();
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'app.services': () => services.views(),
     'app.prover': () => services.call(proverId, 'engine', {}),
@@ -204,21 +204,21 @@ function lockHandlers(parts: HandlerParts): MainHandlers {
   return {
     'lock.begin': async ({ withPassphrase }) => {
       await lock.begin(withPassphrase);
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'lock.lock': () => lock.lock(),
     'lock.unlock': async () => {
       await lock.unlock();
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'lock.ways': async () => ({ ...recovery.ways(), startOver: await lock.mayStartOver() }),
     'lock.recover': async ({ from }) => {
       if (from === 'phrase') await lock.recover(() => recovery.byPhrase());
       else {
-        const [file] = await dialogs.chooseFiles(filtersOf.backup, false);
+        const [file] = await dialogs.chooseFiles(fileFilters.backup, false);
         if (file !== undefined) await lock.recover(() => recovery.byBackup(file));
       }
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'lock.startOver': async () => ({ keptAs: await lock.startOver() }),
     'lock.earlier': () => earlierInstallations(app.getPath('userData')),
@@ -239,12 +239,12 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
     'profile.addGateway': (request) => addGateway(parts, request),
     'profile.switch': async ({ profileId }) => {
       await profiles.switch(profileId);
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'profile.rename': ({ profileId, name }) => {
       installation.profile(profileId);
       installation.updateProfile(profileId, { name });
-      return viewOf(parts);
+      return buildAppView(parts);
     },
     'network.file': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
     'share.networkCodes': ({ shareId }) => networkCodesOf(installation, shareId),
@@ -267,7 +267,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
   };
   return {
     'file.choose': async ({ kind }) => {
-      const paths = await dialogs.chooseFiles(filtersOf[kind], kind === 'data');
+      const paths = await dialogs.chooseFiles(fileFilters[kind], kind === 'data');
       return Promise.all(paths.map((path) => files.add(path)));
     },
     'file.dropped': ({ path }) => files.add(path),
@@ -368,7 +368,7 @@ function validatorHandlers(parts: HandlerParts): MainHandlers {
 }
 
 /** Builds the response to `app.get`. */
-async function viewOf({ installation, lock, networks, collecting, setAside }: HandlerParts): Promise<AppView> {
+async function buildAppView({ installation, lock, networks, collecting, setAside }: HandlerParts): Promise<AppView> {
   const { backend, available } = await systemKeychain();
   const { keychain, profiles: known, activeProfile, settings } = installation.state;
   return {
@@ -405,6 +405,6 @@ function diagnosticsInput({ installation, services, logs }: HandlerParts) {
 }
 
 /** Drops the undefined fields. */
-function definedOf(change: RequestOf<'app.settings'>): Partial<SettingsView> {
+function withoutUndefined(change: RequestOf<'app.settings'>): Partial<SettingsView> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

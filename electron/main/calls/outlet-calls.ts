@@ -9,12 +9,12 @@ import type { Copies } from '../profiles/copies.ts';
 
 type Request = Record<string, unknown>;
 
-const plans: readonly ChannelName[] = ['share.plan', 'supply.plan'];
-const senders: readonly ChannelName[] = ['share.add', 'feed.add', 'supply.add', 'supply.answer'];
+const planningChannels: readonly ChannelName[] = ['share.plan', 'supply.plan'];
+const sendingChannels: readonly ChannelName[] = ['share.add', 'feed.add', 'supply.add', 'supply.answer'];
 
 /** Whether a call plans a share, can seal readings, or can send sealed ones without a seal. */
 export function concernsOutlets(name: ChannelName, request: Request): boolean {
-  return [...plans, ...senders].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
+  return [...planningChannels, ...sendingChannels].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
 }
 
 /**
@@ -27,7 +27,7 @@ export async function withOutlets<Result>(
   name: ChannelName,
   handle: () => Promise<Result>,
 ): Promise<Result> {
-  const isForPlan = plans.includes(name);
+  const isForPlan = planningChannels.includes(name);
   await copies.exchangeOutlets(profile, { isForPlan });
   if (isForPlan) return handle();
   // Exchange the lists again even after a failure, because the failed call may already have sent readings.

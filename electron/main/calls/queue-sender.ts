@@ -15,7 +15,7 @@ import type { CallContext } from './call-routing.ts';
 import { withOutlets } from './outlet-calls.ts';
 import { addListing, type HomePorts, homesOf, inHomeOfShare, ownListings, type SellingHomes } from './sale-calls.ts';
 
-type Taken = NonNullable<ResponseOf<'queue.take'>>;
+type QueueEntry = NonNullable<ResponseOf<'queue.take'>>;
 
 /** Taking and settling an entry must finish even if the user cancels its task. */
 const uncancellable: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
@@ -53,7 +53,7 @@ export class QueueSender {
   }
 
   /** Tries to send one entry, as a task that shows its progress. The user can cancel that task until the listing is signed. */
-  async #attempt(profile: string, { decision, title, isRepeated }: Taken): Promise<SaleOutcome> {
+  async #attempt(profile: string, { decision, title, isRepeated }: QueueEntry): Promise<SaleOutcome> {
     const kind = `${decision.kind}.add` as const;
     const work = async (context: CallContext) => {
       const homes = homesOf(this.#ports, profile, context);

@@ -43,9 +43,9 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     ((await isCopyListed(homes, request.datasetId)) ? homes.delegate : homes.vault)('listing.suggest', request),
   'listing.mine': ownListings,
   'listing.approve': async (homes, request) =>
-    ((await isOfDelegate(homes, request.listingId)) ? homes.delegate : homes.vault)('listing.approve', request),
+    ((await isDelegateListing(homes, request.listingId)) ? homes.delegate : homes.vault)('listing.approve', request),
   'listing.end': async (homes, request) => {
-    if (!(await isOfDelegate(homes, request.listingId))) return homes.vault('listing.end', request);
+    if (!(await isDelegateListing(homes, request.listingId))) return homes.vault('listing.end', request);
     return endInDelegate(homes, 'listing.end', request);
   },
   'person.names': ({ delegates, profile, vault, delegate, log }) => {
@@ -144,7 +144,7 @@ async function isCopyListed(homes: SellingHomes, datasetId: string): Promise<boo
   return (await hasCopy(homes, datasetId)) && (await homes.delegate('listing.mine', { datasetId, limit: 0 })).total > 0;
 }
 
-async function isOfDelegate(homes: Homes, listingId: string): Promise<boolean> {
+async function isDelegateListing(homes: Homes, listingId: string): Promise<boolean> {
   return (await hasCopy(homes)) && (await homes.delegate('listing.mine', {})).items.some(({ priced }) => priced.listingId === listingId);
 }
 
@@ -244,8 +244,10 @@ async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>)
   const { copies, delegates, profile, vault } = homes;
   const deleteOwn = () => vault('dataset.delete', request);
   if (!(await hasCopy(homes, request.withParts ? undefined : request.datasetId))) return deleteOwn();
-  const doomed = [request, ...(request.withParts ? (await vault('deletion.plan', request)).parts : [])].map(({ datasetId }) => datasetId);
-  const { parts, ...own } = await copies.delete(profile, doomed, deleteOwn);
+  const idsToDelete = [request, ...(request.withParts ? (await vault('deletion.plan', request)).parts : [])].map(
+    ({ datasetId }) => datasetId,
+  );
+  const { parts, ...own } = await copies.delete(profile, idsToDelete, deleteOwn);
   await delegates.release(profile);
   const [whole = own, ...ofParts] = await withCopies(homes, [own, ...parts]);
   return { ...whole, parts: ofParts };

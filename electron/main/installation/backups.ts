@@ -15,7 +15,7 @@ import type { CallContext } from '../calls/call-routing.ts';
 import { passphraseProblem } from '../lock/phrase-checks.ts';
 import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { Copies } from '../profiles/copies.ts';
 import { delegateHome, delegateKey } from '../profiles/delegate-key.ts';
 import type { Delegates } from '../profiles/delegates.ts';
@@ -34,7 +34,7 @@ export interface BackupPorts {
   readonly profiles: Profiles;
   readonly delegates: Delegates;
   readonly copies: Copies;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   askWhereToSave(suggestion: string): Promise<string | null>;

@@ -25,17 +25,17 @@ export function diagnosticsText(input: DiagnosticsInput, home = homedir()): stri
     version: 1,
     system: { platform: process.platform, arch: process.arch, release: release(), memoryBytes: totalmem() },
     ...input,
-    logs: input.logs.map(written),
+    logs: input.logs.map(formatLogLine),
   };
   return `${visibleJson(redact(JSON.stringify(bundle, null, 2), home))}\n`;
 }
 
 /** Formats log lines that the user can send to others. The lines are redacted in the same way as the diagnostics bundle. */
 export function logsText(lines: readonly LogLine[], home = homedir()): string {
-  return redact(lines.map((line) => `${written(line)}\n`).join(''), home);
+  return redact(lines.map((line) => `${formatLogLine(line)}\n`).join(''), home);
 }
 
-function written({ atMs, service, text }: LogLine): string {
+function formatLogLine({ atMs, service, text }: LogLine): string {
   return `${new Date(atMs).toISOString()} ${service}: ${text}`;
 }
 

@@ -10,14 +10,17 @@ const quitMsMax = 15_000;
  * Quits at the user's request. If there are `consequences`, shows them and asks for confirmation first.
  * On a signal or a system shutdown, the app quits without this question.
  */
-export async function quitIfConfirmed(consequences: readonly LocalizedText[], words: (message: LocalizedText) => string): Promise<void> {
+export async function quitIfConfirmed(
+  consequences: readonly LocalizedText[],
+  translate: (message: LocalizedText) => string,
+): Promise<void> {
   if (consequences.length === 0) return app.quit();
   const question = {
     type: 'question' as const,
     title: 'Vouchsafe',
-    message: words(say`Quit Vouchsafe?`),
-    detail: consequences.map(words).join('\n'),
-    buttons: [words(say`Quit`), words(say`Keep running`)],
+    message: translate(say`Quit Vouchsafe?`),
+    detail: consequences.map(translate).join('\n'),
+    buttons: [translate(say`Quit`), translate(say`Keep running`)],
     defaultId: 1,
     cancelId: 1,
   };

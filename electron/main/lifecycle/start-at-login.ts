@@ -13,12 +13,12 @@ export async function setStartAtLogin(isWanted: boolean): Promise<void> {
   if (!isWanted) return writing(file, () => rm(file, { force: true }));
   // An AppImage is mounted in a temporary folder while it runs, so use the path of the AppImage file itself.
   const program = (app.isPackaged && process.env.APPIMAGE) || process.execPath;
-  const command = [program, ...args, ...process.argv.filter((word) => word === '--no-sandbox')].map(quoted).join(' ');
+  const command = [program, ...args, ...process.argv.filter((arg) => arg === '--no-sandbox')].map(quoted).join(' ');
   await writing(file, () => mkdir(dirname(file), { recursive: true }));
   await writeFileAtomically(file, utf8(`[Desktop Entry]\nType=Application\nName=Vouchsafe\nExec=${command}\n`), 0o644);
 }
 
 /** Quotes an argument as the Desktop Entry Specification asks: once for the command line, and once more for the file. */
-function quoted(word: string): string {
-  return `"${word.replace(/["`$\\]/g, '\\$&')}"`.replaceAll('\\', '\\\\').replaceAll('%', '%%').replaceAll('\n', '\\n');
+function quoted(arg: string): string {
+  return `"${arg.replace(/["`$\\]/g, '\\$&')}"`.replaceAll('\\', '\\\\').replaceAll('%', '%%').replaceAll('\n', '\\n');
 }

@@ -25,7 +25,7 @@ import {
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
 import type { Services } from '../services/supervisor.ts';
@@ -36,7 +36,7 @@ type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 interface InvitationPorts {
   readonly links: PendingLinks;
   readonly installation: Installation;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   readonly services: Pick<Services, 'call'>;
   readonly profiles: Pick<Profiles, 'startVault' | 'create'>;
   readonly delegates: Pick<Delegates, 'of' | 'funded'>;

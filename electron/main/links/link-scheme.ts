@@ -27,8 +27,8 @@ export function invitationAmong(argv: readonly string[], workingFolder: string):
  * An overlong link could kill the running app, because a second instance of the app forwards its arguments to the running instance.
  * The running instance does not accept arguments that are too long, and Chromium then kills that instance.
  */
-export function wordsWithoutLongLink(argv: readonly string[]): string[] | null {
-  const isLong = (word: string) => word.length > linkLengthMax && word.toLowerCase().startsWith(`${linkScheme}:`);
+export function argsWithoutLongLink(argv: readonly string[]): string[] | null {
+  const isLong = (arg: string) => arg.length > linkLengthMax && arg.toLowerCase().startsWith(`${linkScheme}:`);
   // The replacement is an invalid link, so the user still gets an error message.
-  return argv.some(isLong) ? argv.map((word) => (isLong(word) ? `${linkScheme}:` : word)) : null;
+  return argv.some(isLong) ? argv.map((arg) => (isLong(arg) ? `${linkScheme}:` : arg)) : null;
 }

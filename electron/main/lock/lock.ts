@@ -259,7 +259,7 @@ export class Lock {
       return null;
     });
     if (failure !== undefined) throw failure;
-    if (!given || key === undefined) throw closed();
+    if (!given || key === undefined) throw promptCancelled();
     return { key };
   }
 
@@ -284,7 +284,7 @@ export class Lock {
       if (problem === null) passphrase = text;
       return problem;
     });
-    if (!given || passphrase === undefined) throw closed();
+    if (!given || passphrase === undefined) throw promptCancelled();
     return passphrase;
   }
 
@@ -334,6 +334,6 @@ export function tryDelayMs(wrong: number): number {
   return wrong < quickTries ? 0 : Math.min(slowTryMs.max, slowTryMs.first * 2 ** (wrong - quickTries));
 }
 
-function closed(): DOMException {
+function promptCancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
 }

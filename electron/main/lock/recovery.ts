@@ -12,7 +12,7 @@ import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
 import type { Installation } from '../installation/installation.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
 import { phraseProblem } from './phrase-checks.ts';
 
@@ -20,7 +20,7 @@ export type SpareRequest = { readonly homes: string[] } & ({ phrase: string } | 
 
 export interface RecoveryPorts {
   readonly installation: Installation;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   /**
    * Tries to open the homes' spare keys with a phrase or a backup.

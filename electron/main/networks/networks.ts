@@ -23,7 +23,7 @@ import { type OwnNetworkView, ownNetworkView } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation, NetworkRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
@@ -32,7 +32,7 @@ import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
 export interface NetworkPorts {
   readonly services: Services;
   readonly installation: Installation;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   key(): Uint8Array;
   /** Like `key`, returns the key that encrypts the app's secrets. Use it for services that may run while the app is locked. */
   serviceKey(): Uint8Array;

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../../core/base/json.ts';
 import type { RoleName } from '../../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../../views.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
 
 interface NodePorts {
@@ -33,7 +33,7 @@ export function holdsLoneNode(home: string): boolean {
 }
 
 /** Returns the folders of the nodes that members can reach now, because their front is running. */
-export function runningNodes(services: Pick<Services, 'views'>, places: UserPlaces): string[] {
+export function runningNodes(services: Pick<Services, 'views'>, places: UserFolders): string[] {
   const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
   return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));
 }

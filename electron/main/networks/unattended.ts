@@ -18,14 +18,14 @@ import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
 import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
 import type { Installation, NetworkRecord } from '../installation/installation.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import type { Services } from '../services/supervisor.ts';
 import { holdsNode, storageNumbersIn } from './node-services.ts';
 
 interface WatchPorts {
   readonly services: Services;
   readonly installation: Installation;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   notify(notice: object): void;
   log(line: string): void;
 }
@@ -47,19 +47,19 @@ export function watchNetworks(ports: WatchPorts): void {
   const notifiedAtMs = new Map<string, number>();
   const onFailure = (error: unknown) => ports.log(`watching the networks failed: ${english(viewOfError(error).what)}`);
   const poll = async () => {
-    const held = new Set<string>();
+    const activeWarnings = new Set<string>();
     for (const network of ports.installation.state.networks.filter(({ wanted, stage }) => wanted && stage === 'ready')) {
-      await record(ports, network).catch(onFailure);
+      await recordDowntime(ports, network).catch(onFailure);
       for (const title of await warningsOf(ports, network)) {
         const key = `${network.id} ${english(title)}`;
-        held.add(key);
+        activeWarnings.add(key);
         if (Date.now() - (notifiedAtMs.get(key) ?? 0) < dayMs) continue;
         notifiedAtMs.set(key, Date.now());
         const body = say`The Overview of ${network.name} says what to do.`;
         ports.notify({ about: { kind: 'network', id: network.id, side: 'owner' }, title, body });
       }
     }
-    for (const key of notifiedAtMs.keys()) if (!held.has(key)) notifiedAtMs.delete(key);
+    for (const key of notifiedAtMs.keys()) if (!activeWarnings.has(key)) notifiedAtMs.delete(key);
   };
   new ServiceScheduler(({ event }) => ports.log(event)).start().repeat('networks-not-watched', sampleMs, poll, { onFailure });
 }
@@ -77,7 +77,7 @@ function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: Netw
   );
 }
 
-async function record(ports: WatchPorts, network: NetworkRecord): Promise<void> {
+async function recordDowntime(ports: WatchPorts, network: NetworkRecord): Promise<void> {
   const parts = partsOf(ports, network);
   // A network that is starting, or waits for the first unlock, has no failure to record.
   if (parts.some(({ state }) => state === 'starting') || parts.every(({ state }) => state === 'stopped')) return;

@@ -14,7 +14,7 @@ import type { DelegateView } from '../../../core/operations/delegates.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { Installation } from '../installation/installation.ts';
-import { sampleFile, type UserPlaces } from '../places.ts';
+import { sampleFile, type UserFolders } from '../places.ts';
 import type { Services } from '../services/supervisor.ts';
 import { delegateHome, delegateId, delegateKey } from './delegate-key.ts';
 import type { Profiles } from './profiles.ts';
@@ -24,7 +24,7 @@ export interface DelegatePorts {
   readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call'>;
   readonly installation: Installation;
   readonly profiles: Pick<Profiles, 'startVault'>;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;

@@ -25,12 +25,12 @@ export interface GatewayPorts {
   readonly dialogs: Pick<Dialogs, 'askWhereToSave'>;
   readonly lock: Pick<Lock, 'isPassphrase'>;
   readonly askSecret: SecretWindow['ask'];
-  words(message: LocalizedText): string;
+  translate(message: LocalizedText): string;
 }
 
 /** Asks for a folder and a passphrase, and creates the gateway's home there, with a README. Returns null if the user cancels. */
 export async function addGateway(ports: GatewayPorts, request: RequestOf<'profile.addGateway'>): Promise<ResponseOf<'profile.addGateway'>> {
-  const { services, profiles, dialogs, words } = ports;
+  const { services, profiles, dialogs, translate } = ports;
   const vault = await profiles.vault();
   const home = await dialogs.askWhereToSave(request.name.replaceAll(/[^\p{L}\p{N}_-]/gu, '-'));
   if (home === null) return null;
@@ -38,12 +38,12 @@ export async function addGateway(ports: GatewayPorts, request: RequestOf<'profil
   if (passphrase === null) return null;
   await services.call(vault, 'addGateway', { ...request, home, passphrase });
   const paragraphs = [
-    words(
+    translate(
       say`Move this folder to the gateway, and keep no copy. The gateway needs Node 24, and the release's .tgz file beside the folder.`,
     ),
-    words(say`Run these commands inside the folder. Vouchsafe asks for the gateway's passphrase.`),
+    translate(say`Run these commands inside the folder. Vouchsafe asks for the gateway's passphrase.`),
     gatewayCommands(app.getVersion()).join('\n'),
-    words(say`Then add sources and feeds in a second terminal. "On a gateway" in the manual shows how.`),
+    translate(say`Then add sources and feeds in a second terminal. "On a gateway" in the manual shows how.`),
   ];
   await writeFileAtomically(join(home, 'README.txt'), utf8(`${paragraphs.join('\n\n')}\n`));
   const { reach } = await viewOfNetworkFile(await readFile(join(home, 'network.json'), 'utf8'));

@@ -18,7 +18,7 @@ import { whileForgetting, whileMaking } from '../installation/unfinished-folders
 import { confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
 import { networkOf } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
-import type { UserPlaces } from '../places.ts';
+import type { UserFolders } from '../places.ts';
 import { askOnce } from '../services/short-lived-service.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
@@ -42,7 +42,7 @@ export interface ProfilePorts {
   readonly services: Services;
   readonly installation: Installation;
   readonly networks: Networks;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
@@ -61,7 +61,7 @@ export interface ProfilePorts {
  * The source of a new profile's recovery phrase. `entered`: the user types the phrase. `shown`: the app generates and displays the phrase.
  * `unseen`: the app generates the phrase but does not display it.
  */
-type PhraseWay = 'shown' | 'entered' | 'unseen';
+type PhraseSource = 'shown' | 'entered' | 'unseen';
 
 export interface NewProfile {
   readonly name: string;
@@ -75,7 +75,7 @@ export interface NewProfile {
    * If the id is set, the app approves the profile's membership application at once.
    */
   readonly ownNetwork: string | null;
-  readonly phrase: PhraseWay;
+  readonly phrase: PhraseSource;
   readonly admission?: Admission | undefined;
 }
 
@@ -399,7 +399,7 @@ export class Profiles {
 
   async #showNewPhrase(vault: string): Promise<void> {
     const phrase = await this.#phraseOf(vault);
-    const confirm = threePlaces();
+    const confirm = pickThreePositions();
     const confirmed = await this.#ports.ask({ kind: 'new-phrase', phrase, confirm }, (text) => confirmationProblem(phrase, confirm, text));
     if (!confirmed) throw cancelled();
   }
@@ -432,10 +432,10 @@ export function vaultId(profile: string): string {
 }
 
 /** Picks three different positions in the recovery phrase, and returns them in ascending order. */
-function threePlaces(): number[] {
-  const places = new Set<number>();
-  while (places.size < 3) places.add(randomInt(24));
-  return [...places].sort((one, other) => one - other);
+function pickThreePositions(): number[] {
+  const positions = new Set<number>();
+  while (positions.size < 3) positions.add(randomInt(24));
+  return [...positions].sort((one, other) => one - other);
 }
 
 function memberUnknown(): AppError {

@@ -14,7 +14,7 @@ import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import { markUnfinished } from '../installation/unfinished-folders.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
-import { sampleFile, type UserPlaces } from '../places.ts';
+import { sampleFile, type UserFolders } from '../places.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Profiles } from './profiles.ts';
 
@@ -28,7 +28,7 @@ export interface SamplePorts {
   readonly installation: Installation;
   readonly networks: Networks;
   readonly profiles: Profiles;
-  readonly places: UserPlaces;
+  readonly places: UserFolders;
 }
 
 /**

@@ -51,8 +51,8 @@ export function workingBalanceFor(
   for (const { name, state, price } of feeds) if (state !== 'ended') needs.set(`feed ${name}`, feedDeposits(BigInt(price)));
   for (const { subscriptionId, state, budget, spent } of subscriptions)
     if (state !== 'stopped' && state !== 'ended') needs.set(subscriptionId, BigInt(budget) - BigInt(spent));
-  const [dearest = 0n] = sales.toSorted((left, right) => Number(right - left));
-  needs.set('sales', saleDeposits(dearest));
+  const [highestPrice = 0n] = sales.toSorted((left, right) => Number(right - left));
+  needs.set('sales', saleDeposits(highestPrice));
   let ceiling = current > reserve ? current : reserve;
   if (entered !== null && 'sale' in entered) ceiling += saleDeposits(entered.sale);
   else if (entered !== null && 'feed' in entered) {

@@ -24,7 +24,7 @@ interface Listeners {
   readonly services: Services;
   readonly tasks: Tasks;
   readonly window: MainWindow;
-  words(message: LocalizedText): string;
+  translate(message: LocalizedText): string;
   openNotice(profile: string | null, about: AboutView): void;
   onCollecting(profile: string, report: unknown): void;
   onWaiting(profile: string, report: unknown): void;
@@ -33,9 +33,9 @@ interface Listeners {
 }
 
 /** Returns the function that dispatches the events. */
-export function eventsOfServices(listeners: Listeners) {
-  const { installation, services, tasks, window, words, openNotice } = listeners;
-  const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
+export function createEventDispatcher(listeners: Listeners) {
+  const { installation, services, tasks, window, translate, openNotice } = listeners;
+  const notices = { translate, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   // Limits notifications about members' requests to one a minute, because a company that joins a network receives the name requests of all
   // members at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
@@ -66,7 +66,7 @@ export function eventsOfServices(listeners: Listeners) {
     const delegateOf = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
     if (delegateOf !== undefined) {
-      hearDelegate(listeners, notices, delegateOf, { event, value });
+      handleDelegateEvent(listeners, notices, delegateOf, { event, value });
       return;
     }
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
@@ -106,7 +106,7 @@ const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['s
 const aboutSale = z.looseObject({ about: aboutView.extend({ kind: z.enum(['dataset', 'share']) }) });
 const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health', 'listings', 'shares', 'datasets'];
 
-function hearDelegate(
+function handleDelegateEvent(
   { installation, services, tasks, window, onCollecting, isLocked }: Listeners,
   notices: NoticePorts,
   profile: string,

@@ -3,7 +3,7 @@ import { utilityProcess } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
-import { serviceWords } from '../../service-words.ts';
+import { serviceLabel } from '../../service-words.ts';
 import { serviceProgram } from '../places.ts';
 import { environment, utilityProcesses } from './service-forks.ts';
 
@@ -28,7 +28,7 @@ export async function askOnce<Result>(
   child.on('exit', () =>
     link.close(
       new AppError('SERVICE_ENDED', {
-        what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended unexpectedly.`,
+        what: say`A background service of Vouchsafe (${serviceLabel(kind)}) ended unexpectedly.`,
         consequence: 'This step was not done. Your saved data is safe.',
         remedy: 'Try again.',
       }),

@@ -11,7 +11,7 @@ import { english, say, sentenceOf } from '../../../core/base/sentence.ts';
 import { type ErrorView, errorView } from '../../../core/operations/shapes.ts';
 import { type Handlers, Link, type Port, viewOfError } from '../../../core/services/hosting/link.ts';
 import { operatorEvents } from '../../operator-events.ts';
-import { serviceWords } from '../../service-words.ts';
+import { serviceLabel } from '../../service-words.ts';
 import type { ServiceKind, ServiceView } from '../../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
 
@@ -55,7 +55,7 @@ export interface ServicePlan {
 }
 
 /** After this many crashes in a row, calls fail at once instead of waiting for the next restart. */
-const deathsMax = 4;
+const crashesMax = 4;
 /** If a service has not stopped after this time, the supervisor kills it. */
 const stopMsMax = 10_000;
 /** How long `reopen` waits for open calls. The wait is limited, because a call may be waiting for a server that is gone. */
@@ -126,7 +126,7 @@ export class Services {
 
   /** Returns whether a service cannot start or keeps crashing. This stays true during the short runs between repeated crashes. */
   isFailing(id: string): boolean {
-    return this.stateOf(id) === 'failing' || (this.#services.get(id)?.restarter.failures ?? 0) >= deathsMax;
+    return this.stateOf(id) === 'failing' || (this.#services.get(id)?.restarter.failures ?? 0) >= crashesMax;
   }
 
   /**
@@ -345,7 +345,7 @@ export class Services {
     if (service.state === 'running') service.ready = newReady();
     service.state = 'restarting';
     const { failures } = service.restarter;
-    if (failures >= deathsMax) this.#showFailure(service, failing(service.plan.kind, failures, service.error));
+    if (failures >= crashesMax) this.#showFailure(service, failing(service.plan.kind, failures, service.error));
     else this.#changed();
   }
 
@@ -373,17 +373,17 @@ function newReady(): PromiseWithResolvers<Link> {
 
 function ended(kind: ServiceKind): AppError {
   return new AppError('SERVICE_ENDED', {
-    what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended unexpectedly and is being started again.`,
+    what: say`A background service of Vouchsafe (${serviceLabel(kind)}) ended unexpectedly and is being started again.`,
     consequence: 'This step was interrupted. Your saved data is safe.',
     remedy: 'Try again in a moment. The step continues where it stopped.',
   });
 }
 
-function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): AppError {
+function failing(kind: ServiceKind, crashes: number, reason: ErrorView | null): AppError {
   return new AppError(
     'SERVICE_FAILING',
     {
-      what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended ${deaths} times in a row. Vouchsafe keeps trying to start it.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
+      what: say`A background service of Vouchsafe (${serviceLabel(kind)}) ended ${crashes} times in a row. Vouchsafe keeps trying to start it.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
       consequence: 'Only the features that need this service are unavailable. Your saved data is safe.',
       remedy:
         'Open "Services and logs" in Settings and start this service again. If it still fails, save the diagnostics under "About" and report the fault.',

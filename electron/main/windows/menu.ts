@@ -5,7 +5,7 @@ import type { EventOf } from '../../ipc-contract.ts';
 
 export interface MenuPorts {
   /** Translates into the user's language. */
-  words(message: LocalizedText): string;
+  translate(message: LocalizedText): string;
   command(command: EventOf<'app.command'>['command']): void;
   /** Opens a page of the documentation in the window. The default is the page for the current screen. */
   help(page?: string): void;
@@ -15,96 +15,96 @@ export interface MenuPorts {
 }
 
 /** Sets the menu. Returns a function that rebuilds it in the current language. */
-export function setMenu({ words, command, help, verifyEvidence, lock, quit: onQuit }: MenuPorts): () => void {
+export function setMenu({ translate, command, help, verifyEvidence, lock, quit: onQuit }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
   // Returns a built-in item with a translated label. Electron's default labels are English.
-  const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: LocalizedText): MenuItemConstructorOptions => ({
+  const builtInItem = (role: NonNullable<MenuItemConstructorOptions['role']>, label: LocalizedText): MenuItemConstructorOptions => ({
     role,
-    label: words(label),
+    label: translate(label),
   });
   const separator: MenuItemConstructorOptions = { type: 'separator' };
   const update = () => {
     const settings: MenuItemConstructorOptions = {
-      label: words(say`Settings`),
+      label: translate(say`Settings`),
       accelerator: 'CmdOrCtrl+,',
       click: () => command('settings'),
     };
-    const lockNow: MenuItemConstructorOptions = { label: words(say`Lock now`), accelerator: 'CmdOrCtrl+Shift+L', click: lock };
-    const about = own('about', say`About Vouchsafe`);
-    const quit = { label: words(say`Quit`), accelerator: 'CmdOrCtrl+Q', click: onQuit };
+    const lockNow: MenuItemConstructorOptions = { label: translate(say`Lock now`), accelerator: 'CmdOrCtrl+Shift+L', click: lock };
+    const about = builtInItem('about', say`About Vouchsafe`);
+    const quit = { label: translate(say`Quit`), accelerator: 'CmdOrCtrl+Q', click: onQuit };
     const template: MenuItemConstructorOptions[] = [
       ...(isMac
-        ? [{ label: app.name, submenu: [about, separator, settings, lockNow, separator, own('hide', say`Hide Vouchsafe`), quit] }]
+        ? [{ label: app.name, submenu: [about, separator, settings, lockNow, separator, builtInItem('hide', say`Hide Vouchsafe`), quit] }]
         : []),
       {
-        label: words(say`File`),
+        label: translate(say`File`),
         submenu: [
-          { label: words(say`Import data`), accelerator: 'CmdOrCtrl+O', click: () => command('import') },
-          { label: words(say`Verify evidence`), click: verifyEvidence },
+          { label: translate(say`Import data`), accelerator: 'CmdOrCtrl+O', click: () => command('import') },
+          { label: translate(say`Verify evidence`), click: verifyEvidence },
           separator,
-          ...(isMac ? [own('close', say`Close window`)] : [settings, lockNow, separator, quit]),
+          ...(isMac ? [builtInItem('close', say`Close window`)] : [settings, lockNow, separator, quit]),
         ],
       },
       {
-        label: words(say`Edit`),
+        label: translate(say`Edit`),
         submenu: [
-          own('undo', say`Undo`),
-          own('redo', say`Redo`),
+          builtInItem('undo', say`Undo`),
+          builtInItem('redo', say`Redo`),
           separator,
-          own('cut', say`Cut`),
-          own('copy', say`Copy`),
-          own('paste', say`Paste`),
-          own('delete', say`Delete`),
+          builtInItem('cut', say`Cut`),
+          builtInItem('copy', say`Copy`),
+          builtInItem('paste', say`Paste`),
+          builtInItem('delete', say`Delete`),
           separator,
-          own('selectAll', say`Select all`),
+          builtInItem('selectAll', say`Select all`),
         ],
       },
       {
-        label: words(say`View`),
+        label: translate(say`View`),
         submenu: [
-          { label: words(say`Find a command`), accelerator: 'CmdOrCtrl+K', click: () => command('palette') },
-          { label: words(say`Tasks`), accelerator: 'CmdOrCtrl+J', click: () => command('tasks') },
+          { label: translate(say`Find a command`), accelerator: 'CmdOrCtrl+K', click: () => command('palette') },
+          { label: translate(say`Tasks`), accelerator: 'CmdOrCtrl+J', click: () => command('tasks') },
           separator,
-          own('resetZoom', say`Actual size`),
-          own('zoomIn', say`Zoom in`),
-          own('zoomOut', say`Zoom out`),
-          own('togglefullscreen', say`Full screen`),
+          builtInItem('resetZoom', say`Actual size`),
+          builtInItem('zoomIn', say`Zoom in`),
+          builtInItem('zoomOut', say`Zoom out`),
+          builtInItem('togglefullscreen', say`Full screen`),
           ...(app.isPackaged ? [] : ([separator, { role: 'reload' }, { role: 'toggleDevTools' }] satisfies MenuItemConstructorOptions[])),
         ],
       },
       {
         // These items show no shortcuts. The window uses Ctrl+1 through Ctrl+9 for its navigation rail, which differs for each role.
-        label: words(say`Go`),
+        label: translate(say`Go`),
         submenu: [
-          { label: words(say`Home`), click: () => command('home') },
-          { label: words(say`My data`), click: () => command('datasets') },
-          { label: words(say`Requests`), click: () => command('open-requirements') },
-          { label: words(say`My requests`), click: () => command('requirements') },
-          { label: words(say`Purchases`), click: () => command('received') },
-          { label: words(say`Coins and history`), click: () => command('activity') },
+          { label: translate(say`Home`), click: () => command('home') },
+          { label: translate(say`My data`), click: () => command('datasets') },
+          { label: translate(say`Requests`), click: () => command('open-requirements') },
+          { label: translate(say`My requests`), click: () => command('requirements') },
+          { label: translate(say`Purchases`), click: () => command('received') },
+          { label: translate(say`Coins and history`), click: () => command('activity') },
         ],
       },
       {
-        label: words(say`Window`),
+        label: translate(say`Window`),
         role: 'window',
         submenu: [
-          own('minimize', say`Minimize`),
-          own('zoom', say`Zoom`),
-          ...(isMac ? [separator, own('front', say`Bring all to front`)] : [own('close', say`Close window`)]),
+          builtInItem('minimize', say`Minimize`),
+          builtInItem('zoom', say`Zoom`),
+          ...(isMac ? [separator, builtInItem('front', say`Bring all to front`)] : [builtInItem('close', say`Close window`)]),
         ],
       },
       {
-        label: words(say`Help`),
+        label: translate(say`Help`),
         role: 'help',
         submenu: [
-          { label: words(say`Manual`), accelerator: 'F1', click: () => help() },
+          { label: translate(say`Manual`), accelerator: 'F1', click: () => help() },
           separator,
-          { label: words(say`Import data`), click: () => help('docs/manual/import.md') },
-          { label: words(say`Sell data`), click: () => help('docs/manual/sell.md') },
-          { label: words(say`Buy data`), click: () => help('docs/manual/buy.md') },
-          { label: words(say`Back up and restore`), click: () => help('docs/manual/back-up.md') },
-          { label: words(say`Run a network`), click: () => help('docs/operate/run.md') },
-          { label: words(say`Glossary`), click: () => help('docs/manual/glossary.md') },
+          { label: translate(say`Import data`), click: () => help('docs/manual/import.md') },
+          { label: translate(say`Sell data`), click: () => help('docs/manual/sell.md') },
+          { label: translate(say`Buy data`), click: () => help('docs/manual/buy.md') },
+          { label: translate(say`Back up and restore`), click: () => help('docs/manual/back-up.md') },
+          { label: translate(say`Run a network`), click: () => help('docs/operate/run.md') },
+          { label: translate(say`Glossary`), click: () => help('docs/manual/glossary.md') },
         ],
       },
     ];

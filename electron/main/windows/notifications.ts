@@ -13,7 +13,7 @@ const noticeShape = z.strictObject({
 
 export interface NoticePorts {
   /** Translates into the user's language. */
-  words(message: LocalizedText): string;
+  translate(message: LocalizedText): string;
   /** True if notifications are on and the window does not have the focus. */
   isWanted(): boolean;
   /** Switches to the given profile, and shows the item that a notification is about. */
@@ -34,7 +34,7 @@ export function showNotice(ports: NoticePorts, profile: string | null, value: un
     shown.delete(oldest);
     oldest.close();
   }
-  const notification = new Notification({ title: ports.words(notice.title), body: ports.words(notice.body) });
+  const notification = new Notification({ title: ports.translate(notice.title), body: ports.translate(notice.body) });
   shown.add(notification);
   notification.on('click', () => ports.open(profile, notice.about));
   for (const end of ['click', 'close', 'failed'] as const) notification.on(end as 'click', () => shown.delete(notification));

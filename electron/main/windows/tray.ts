@@ -6,7 +6,7 @@ import { iconFile } from '../places.ts';
 
 export interface TrayPorts {
   /** Translates into the user's language. */
-  words(message: LocalizedText): string;
+  translate(message: LocalizedText): string;
   isUnlocked(): boolean;
   collecting(): AppView['collecting'];
   open(): void;
@@ -21,11 +21,11 @@ export function showTray(ports: TrayPorts): () => void {
   const update = () =>
     tray.setContextMenu(
       Menu.buildFromTemplate([
-        { label: ports.words(say`Open Vouchsafe`), click: ports.open },
-        { label: ports.words(say`Lock now`), enabled: ports.isUnlocked(), click: ports.lock },
+        { label: ports.translate(say`Open Vouchsafe`), click: ports.open },
+        { label: ports.translate(say`Lock now`), enabled: ports.isUnlocked(), click: ports.lock },
         { type: 'separator' },
-        ...statusOf(ports.collecting()).map((line) => ({ label: ports.words(line), enabled: false })),
-        { label: ports.words(say`Quit`), click: ports.quit },
+        ...statusOf(ports.collecting()).map((line) => ({ label: ports.translate(line), enabled: false })),
+        { label: ports.translate(say`Quit`), click: ports.quit },
       ]),
     );
   tray.on('click', ports.open);

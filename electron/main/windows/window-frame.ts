@@ -5,7 +5,7 @@
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import { iconFile, preloadScript } from '../places.ts';
 import { pageUrl } from './app-protocol.ts';
-import { chosenTheme, keptPlace, keptScreen, smallestWindow, type WindowPlace } from './window-state-file.ts';
+import { chosenTheme, readSavedBounds, readSavedScreen, smallestWindow, type WindowBounds } from './window-state-file.ts';
 
 /**
  * These colours must match `--canvas` in renderer/app/tokens.css. They are repeated here because a window needs its background colour
@@ -50,11 +50,11 @@ export interface WindowFrame {
  */
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
-  const place = keptPlace(userData);
+  const bounds = readSavedBounds(userData);
   const window = new BrowserWindow({
     width: 1280,
     height: 820,
-    ...(place !== undefined && isOnScreen(place) ? { x: place.x, y: place.y, width: place.width, height: place.height } : {}),
+    ...(bounds !== undefined && isOnScreen(bounds) ? { x: bounds.x, y: bounds.y, width: bounds.width, height: bounds.height } : {}),
     minWidth: smallestWindow.width,
     minHeight: smallestWindow.height,
     title: 'Vouchsafe',
@@ -63,14 +63,14 @@ export function openFrame(userData: string): WindowFrame {
     autoHideMenuBar: process.platform !== 'darwin',
     webPreferences: { ...webPreferences, preload: preloadScript('main') },
   });
-  if (place?.maximized) window.maximize();
+  if (bounds?.maximized) window.maximize();
   const painted = new Promise<void>((resolve) => window.once('ready-to-show', () => resolve()));
-  void window.loadURL(pageUrl('index') + keptScreen(userData));
+  void window.loadURL(pageUrl('index') + readSavedScreen(userData));
   return { window, painted };
 }
 
 /** Whether the middle of the window's title bar is on a screen. */
-function isOnScreen({ x, y, width }: WindowPlace): boolean {
+function isOnScreen({ x, y, width }: WindowBounds): boolean {
   const middle = x + width / 2;
   return screen
     .getAllDisplays()

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 export const smallestWindow = { width: 1024, height: 700 } as const;
 
 /** The window's outer position and size when it is not maximized, in device-independent pixels. */
-export interface WindowPlace {
+export interface WindowBounds {
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -19,16 +19,16 @@ export interface WindowPlace {
 const fileIn = (userData: string): string => join(userData, 'window.json');
 
 /** Returns the window's last saved position, or undefined if that position is missing or invalid. */
-export function keptPlace(userData: string): WindowPlace | undefined {
-  const kept = jsonIn<{ main?: Partial<WindowPlace> }>(fileIn(userData))?.main;
-  const { x, y, width, height, maximized } = kept ?? {};
+export function readSavedBounds(userData: string): WindowBounds | undefined {
+  const saved = jsonIn<{ main?: Partial<WindowBounds> }>(fileIn(userData))?.main;
+  const { x, y, width, height, maximized } = saved ?? {};
   if (![x, y, width, height].every(Number.isSafeInteger) || typeof maximized !== 'boolean') return undefined;
-  const place = { x, y, width, height, maximized } as WindowPlace;
-  return place.width >= smallestWindow.width && place.height >= smallestWindow.height ? place : undefined;
+  const bounds = { x, y, width, height, maximized } as WindowBounds;
+  return bounds.width >= smallestWindow.width && bounds.height >= smallestWindow.height ? bounds : undefined;
 }
 
 /** Returns the screen that the window last showed, as the fragment of its address. The text is empty for Home. */
-export function keptScreen(userData: string): string {
+export function readSavedScreen(userData: string): string {
   const screen = jsonIn<{ screen?: unknown }>(fileIn(userData))?.screen;
   return typeof screen === 'string' ? screenIn(screen) : '';
 }
@@ -41,9 +41,9 @@ function screenIn(address: string): string {
   return /#\/[a-z-]{1,40}/.exec(address)?.[0] ?? '';
 }
 
-export function saveWindowState(userData: string, place: WindowPlace, address: string): void {
+export function saveWindowState(userData: string, bounds: WindowBounds, address: string): void {
   try {
-    writeFileSync(fileIn(userData), JSON.stringify({ main: place, screen: screenIn(address) }), { mode: 0o600 });
+    writeFileSync(fileIn(userData), JSON.stringify({ main: bounds, screen: screenIn(address) }), { mode: 0o600 });
   } catch {
     // The window will open at the last position that was saved.
   }

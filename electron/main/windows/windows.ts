@@ -6,13 +6,13 @@ import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts'
 import { saveWindowState, smallestWindow } from './window-state-file.ts';
 
 /** After this many page crashes within {@link pageCrashWindowMs}, the app shows a warning before it reloads the page. */
-const pageEndsMax = 3;
-const pageEndsWindowMs = 60_000;
+const pageCrashesMax = 3;
+const pageCrashWindowMs = 60_000;
 
 export class MainWindow {
   readonly #userData: string;
   /** Translates into the user's language. */
-  readonly #words: (message: LocalizedText) => string;
+  readonly #translate: (message: LocalizedText) => string;
   /** The window that main.ts opened at startup. The first call of `show` uses it instead of opening a new window. */
   #frame: WindowFrame | null;
   #window: BrowserWindow | undefined;
@@ -21,10 +21,10 @@ export class MainWindow {
   #isPageThere = false;
   #pageEndsAtMs: number[] = [];
 
-  constructor(frame: WindowFrame, userData: string, words: (message: LocalizedText) => string) {
+  constructor(frame: WindowFrame, userData: string, translate: (message: LocalizedText) => string) {
     this.#frame = frame;
     this.#userData = userData;
-    this.#words = words;
+    this.#translate = translate;
   }
 
   /** Undefined while the window is closed. */
@@ -66,16 +66,16 @@ export class MainWindow {
   async #loadAgain(window: BrowserWindow): Promise<void> {
     this.#isPageThere = false;
     const nowMs = Date.now();
-    this.#pageEndsAtMs = [...this.#pageEndsAtMs.filter((atMs) => nowMs - atMs < pageEndsWindowMs), nowMs];
-    if (this.#pageEndsAtMs.length >= pageEndsMax) {
+    this.#pageEndsAtMs = [...this.#pageEndsAtMs.filter((atMs) => nowMs - atMs < pageCrashWindowMs), nowMs];
+    if (this.#pageEndsAtMs.length >= pageCrashesMax) {
       await dialog.showMessageBox(window, {
         type: 'warning',
         title: 'Vouchsafe',
-        message: this.#words(say`The window crashed several times in a row.`),
-        detail: this.#words(
+        message: this.#translate(say`The window crashed several times in a row.`),
+        detail: this.#translate(
           say`Your saved data is unchanged, and running work continues. Load the window again. If it keeps failing, restart Vouchsafe and save the diagnostics in Settings.`,
         ),
-        buttons: [this.#words(say`Load again`)],
+        buttons: [this.#translate(say`Load again`)],
       });
     }
     // Electron crashes if a page is loaded inside the handler of `render-process-gone`.
@@ -89,14 +89,14 @@ export class MainWindow {
     this.#frame = null;
     window.on('close', () => {
       const { x, y, width, height } = window.getNormalBounds();
-      const place = {
+      const bounds = {
         x,
         y,
         width: Math.max(width, smallestWindow.width),
         height: Math.max(height, smallestWindow.height),
         maximized: window.isMaximized(),
       };
-      saveWindowState(this.#userData, place, window.webContents.getURL());
+      saveWindowState(this.#userData, bounds, window.webContents.getURL());
     });
     window.on('closed', () => {
       this.#window = undefined;

@@ -15,7 +15,7 @@ import { FileWorker } from '../../../core/services/data/files.ts';
 import { inspectionOf } from '../../../core/services/data/inspection.ts';
 import { OpenViewers } from '../../../core/services/data/open-viewers.ts';
 import { ProgressPace } from '../../../core/services/data/pace.ts';
-import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
+import { PendingReadingProofs } from '../../../core/services/data/readings-left.ts';
 import { sampleTrials } from '../../../core/services/data/samples.ts';
 import { exportFile } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
@@ -43,7 +43,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
   const viewers = new OpenViewers();
   const trySample = sampleTrials(SAMPLES_MAX);
   const files = new FileWorker({ hash, closeTables: (home) => viewers.close(home) });
-  const readings = new ReadingsLeft(hash, () => peer('prover'), log);
+  const readings = new PendingReadingProofs(hash, () => peer('prover'), log);
   const stepOf = (step: string, { onProgress }: CallContext) =>
     new ProgressPace((done, total) =>
       onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) } satisfies ProgressView),

@@ -34,31 +34,31 @@ export const listingNames: readonly OperationName[] = [
   'listing.limitDeposits',
 ];
 
-const inHome = <Result>(kept: ReopeningProgram, work: (home: LocalHome) => Promise<Result>) =>
-  kept.use(({ member }) => work(member.participant));
+const inHome = <Result>(program: ReopeningProgram, work: (home: LocalHome) => Promise<Result>) =>
+  program.use(({ member }) => work(member.openHome));
 
-async function sourcesIn(kept: ReopeningProgram): Promise<ReadonlyMap<string, string>> {
-  return new Map((await inHome(kept, heldCopies)).map(({ datasetId, sourceId }) => [datasetId, sourceId]));
+async function originalIdsByCopy(program: ReopeningProgram): Promise<ReadonlyMap<string, string>> {
+  return new Map((await inHome(program, heldCopies)).map(({ datasetId, sourceId }) => [datasetId, sourceId]));
 }
 
 /**
  * Wraps `call`, so requests and responses about listings and shares use the ids of the original datasets instead of those of the copies.
  */
-export function withProfileIds(kept: ReopeningProgram, call: Call): Call {
+export function withProfileIds(program: ReopeningProgram, call: Call): Call {
   return async (name, request, caller) => {
     if (!name.startsWith('listing.') && !name.startsWith('share.')) return call(name, request, caller);
     const { datasetId } = request as { readonly datasetId?: string };
-    const copyId = datasetId && (await inHome(kept, (home) => copyOf(home, datasetId)));
+    const copyId = datasetId && (await inHome(program, (home) => copyOf(home, datasetId)));
     const response = await call(name, copyId ? { ...request, datasetId: copyId } : request, caller);
-    return translated(response, await sourcesIn(kept)) as typeof response;
+    return withOriginalIds(response, await originalIdsByCopy(program)) as typeof response;
   };
 }
 
 /** Replaces the ids of copies with the ids of their originals. `response` is one item, an array of items, or a page of items. */
-function translated(response: unknown, sources: ReadonlyMap<unknown, string>): unknown {
+function withOriginalIds(response: unknown, sources: ReadonlyMap<unknown, string>): unknown {
   if (typeof response !== 'object' || response === null) return response;
-  if (Array.isArray(response)) return response.map((view) => translated(view, sources));
-  if ('items' in response) return { ...response, items: translated(response.items, sources) };
+  if (Array.isArray(response)) return response.map((view) => withOriginalIds(view, sources));
+  if ('items' in response) return { ...response, items: withOriginalIds(response.items, sources) };
   return 'datasetId' in response ? { ...response, datasetId: sources.get(response.datasetId) ?? response.datasetId } : response;
 }
 
@@ -66,22 +66,22 @@ function translated(response: unknown, sources: ReadonlyMap<unknown, string>): u
  * Returns the item that the window opens for a notification about one of the delegate's datasets. For a copy, that is the original.
  * The window cannot open the dataset of a feed's period, so the kind then becomes `membership`.
  */
-export async function aboutInProfile(kept: ReopeningProgram, about: AboutView): Promise<AboutView> {
-  const id = (await sourcesIn(kept)).get(about.id);
+export async function aboutInProfile(program: ReopeningProgram, about: AboutView): Promise<AboutView> {
+  const id = (await originalIdsByCopy(program)).get(about.id);
   return id === undefined ? { ...about, kind: 'membership' } : { ...about, id };
 }
 
-export function copyHandlers(kept: ReopeningProgram, call: Call): Handlers {
+export function copyHandlers(program: ReopeningProgram, call: Call): Handlers {
   return {
-    ...outletHandlers((work) => kept.use(({ member }) => work(member))),
-    takeCopy: (grant: unknown) => inHome(kept, (home) => takeCopy(home, copyGrant.parse(grant))),
-    reportCopies: () => inHome(kept, reportCopies),
-    salePrices: () => inHome(kept, salePrices),
-    deleteCopies: (sourceIds: unknown) => kept.use(({ member }) => deleteCopies(member, datasetIds.parse(sourceIds))),
+    ...outletHandlers((work) => program.use(({ member }) => work(member))),
+    takeCopy: (grant: unknown) => inHome(program, (home) => takeCopy(home, copyGrant.parse(grant))),
+    reportCopies: () => inHome(program, reportCopies),
+    salePrices: () => inHome(program, salePrices),
+    deleteCopies: (sourceIds: unknown) => program.use(({ member }) => deleteCopies(member, datasetIds.parse(sourceIds))),
     finishDeletions: async (copyIds: unknown, { signal }: CallContext) => {
       for (const datasetId of datasetIds.parse(copyIds)) await call('dataset.delete', { datasetId }, { signal });
       return {};
     },
-    copyDeletions: async () => translated((await call('deletion.list', {})).items, await sourcesIn(kept)),
+    copyDeletions: async () => withOriginalIds((await call('deletion.list', {})).items, await originalIdsByCopy(program)),
   };
 }

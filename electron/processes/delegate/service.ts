@@ -16,7 +16,7 @@ import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core
 import { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
 import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { collectingReporter } from '../collecting-report.ts';
-import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
+import { homeConfig, operationHandlers, prepareHosting } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { aboutInProfile, copyHandlers, listingNames, withProfileIds } from './copy-handlers.ts';
 import { SampleMachine } from './sample-machine.ts';
@@ -31,25 +31,25 @@ const configShape = homeConfig.extend({
 export async function startDelegate(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { grant, sampleFile, ...home } = configShape.parse(config);
   const { main, log } = surroundings;
-  const { host, warnings, place, logError } = hostingOf(home, surroundings);
+  const { host, warnings, place, logError } = prepareHosting(home, surroundings);
   if (grant !== undefined) await createDelegateHome(place, grant);
   const store = await HomeStore.open(place.home, place.lock);
   const stopping = new AbortController();
   const call: Call = (name, request, caller = {}) => {
     const signal = AbortSignal.any([stopping.signal, caller.signal ?? stopping.signal]);
-    return kept.use((program) => program.call(name, request, { ...caller, signal }));
+    return reopening.use((program) => program.call(name, request, { ...caller, signal }));
   };
   const reporter = collectingReporter(host, surroundings);
   const notify: MemberHost['notify'] = (event, value) => {
     const notice = value as MemberEvents['notice'];
     if (event !== 'notice' || notice.about.kind !== 'dataset') return reporter.host.notify(event, value);
-    aboutInProfile(kept, notice.about).then(
+    aboutInProfile(reopening, notice.about).then(
       (about) => host.notify('notice', { ...notice, about }),
       (error: unknown) => log(`a notice was not shown: ${viewOfError(error).code}`),
     );
   };
   let hasStarted = false;
-  const kept = new ReopeningProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
+  const reopening = new ReopeningProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
     if (!hasStarted) throw error;
     // Report the error and exit, so the supervisor starts a new process.
     main.notify('failed', viewOfError(error));
@@ -60,32 +60,32 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
     stopping.abort();
     await machine?.close();
   };
-  const stop = () => kept.stop(cancelCalls).finally(() => store.close());
+  const stop = () => reopening.stop(cancelCalls).finally(() => store.close());
   try {
-    await kept.open();
+    await reopening.open();
     hasStarted = true;
-    await kept.renew(logError);
+    await reopening.renew(logError);
     machine?.begin();
     reporter.begin(call, stopping.signal);
-    return { handlers: await handlersOf(kept, call, machine), stop };
+    return { handlers: await createHandlers(reopening, call, machine), stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function handlersOf(kept: ReopeningProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
-  const pseudonyms = await kept.use(async ({ member }) => member.participant.pseudonyms);
+async function createHandlers(reopening: ReopeningProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
+  const pseudonyms = await reopening.use(async ({ member }) => member.openHome.pseudonyms);
   const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];
-  const cancelTask = (id: string) => kept.use((program) => program.cancelTask(id));
+  const cancelTask = (id: string) => reopening.use((program) => program.cancelTask(id));
   const names = Object.entries(operations).flatMap(([name, { runsIn, inDelegate }]) =>
     runsIn === 'delegate' || inDelegate ? [name as OperationName] : [],
   );
   const takesPseudonym = (name: OperationName) => 'pseudonymIndex' in (operations[name].request as z.ZodObject).shape;
   return {
-    ...copyHandlers(kept, call),
+    ...copyHandlers(reopening, call),
     ...operationHandlers(
-      { call: withProfileIds(kept, call), cancelTask },
+      { call: withProfileIds(reopening, call), cancelTask },
       [
         ...names,
         ...listingNames,
@@ -101,17 +101,17 @@ async function handlersOf(kept: ReopeningProgram, call: Call, machine: SampleMac
     ),
     address: () => address,
     keepOnly: async (workingBalance: unknown) => {
-      await kept.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance))));
+      await reopening.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance))));
       return {};
     },
     savePresets: async (presets: readonly Preset[]) => {
-      for (const preset of presets) await kept.use(({ member }) => savePreset(member.participant.documents, preset));
+      for (const preset of presets) await reopening.use(({ member }) => savePreset(member.openHome.documents, preset));
       return {};
     },
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
       const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
-      return kept.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
+      return reopening.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {
       await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);

@@ -13,6 +13,6 @@ const request = z.strictObject({ name: delegateName, workingBalance: wei, home: 
 
 export function addGateway({ call, member }: MemberProgram, value: unknown) {
   const { home, passphrase, ...wanted } = request.parse(value);
-  const access = { call, grantOf: (number: number) => grantOf(member.participant, number) };
+  const access = { call, grantOf: (number: number) => grantOf(member.openHome, number) };
   return createGateway(access, wanted, { home, lock: { passphrase } }).finally(() => member.changed('delegates'));
 }

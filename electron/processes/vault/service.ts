@@ -17,8 +17,8 @@ import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import { copiedDatasets } from '../../../core/services/member/data/datasets/copy-records.ts';
 import { importPresets } from '../../../core/services/member/data/datasets/import-presets.ts';
 import { notApplied } from '../../../core/services/member/home/membership-errors.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import { totalBalance } from '../../../core/services/member/membership/delegates/maintenance.ts';
 import { enrolFirst } from '../../../core/services/member/membership/identity/renewal.ts';
 import { roleNames } from '../../../core/services/member/membership/identity/roles.ts';
@@ -28,9 +28,9 @@ import { copyReport, datasetIds } from '../../../core/services/member/selling/co
 import { readingsBeingProved } from '../../../core/services/member/selling/offers/unproved-readings.ts';
 import type { Agenda } from '../../../core/services/member/work/agenda/agenda.ts';
 import { admissionSchema } from '../../../core/sharing/admission.ts';
-import { serviceWords } from '../../service-words.ts';
+import { serviceLabel } from '../../service-words.ts';
 import { collectingReporter } from '../collecting-report.ts';
-import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
+import { homeConfig, operationHandlers, prepareHosting } from '../member-service.ts';
 import { outletHandlers } from '../outlet-handlers.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkers } from './workers.ts';
@@ -45,25 +45,25 @@ const PEER_WAIT_MS = 30_000;
 /** Starts the vault. If `config` has the field `create`, creates the home first. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { create, ...home } = configShape.parse(config);
-  const workers = remoteWorkers((kind) => connected(surroundings, kind));
-  const { host, warnings, place, logError } = hostingOf(home, surroundings, workers);
-  const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
-  const participant = await withLatestNetwork(opened, place, logError);
+  const workers = remoteWorkers((kind) => waitForPeer(surroundings, kind));
+  const { host, warnings, place, logError } = prepareHosting(home, surroundings, workers);
+  const opened = create === undefined ? await unlockMemberHome(place) : (await createMemberHome({ ...place, ...create })).openHome;
+  const openHome = await withLatestNetwork(opened, place, logError);
   try {
     const reporter = collectingReporter(host, surroundings);
-    const program = await openProgram(participant, reporter.host, warnings);
+    const program = await openProgram(openHome, reporter.host, warnings);
     await program.begin();
     reporter.begin(program.call, program.member.closing);
     return serve(program, surroundings);
   } catch (error) {
-    await participant.close();
+    await openHome.close();
     throw error;
   }
 }
 
 function serve(program: MemberProgram, surroundings: Surroundings): StartedService {
   const { member } = program;
-  const { participant, agenda } = member;
+  const { openHome, agenda } = member;
   return {
     handlers: {
       ...operationHandlers(program, Object.keys(operations) as OperationName[]),
@@ -74,39 +74,39 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       enrolFirst: () => enrolFirst(member),
       addAdmission: async (value: unknown) => {
         const admission = admissionSchema.parse(value);
-        if (participant.pseudonyms.length > 0) return {};
-        const person = (await participant.membership.unsent()) ?? (await participant.pkg.knownApplicant());
+        if (openHome.pseudonyms.length > 0) return {};
+        const person = (await openHome.membership.unsent()) ?? (await openHome.pkg.knownApplicant());
         if (person === undefined) throw notApplied();
         await program.call('identity.apply', { realName: person.name, contact: person.contact, roles: roleNames(person.roles), admission });
         return {};
       },
       resumeApplication: async () => {
-        const person = await participant.membership.resume();
+        const person = await openHome.membership.resume();
         return person === undefined ? null : { name: person.name, roles: roleNames(person.roles) };
       },
       addGateway: async (value: unknown) => (await import('./gateway.ts')).addGateway(program, value),
-      phrase: () => ({ phrase: participant.phrase }),
+      phrase: () => ({ phrase: openHome.phrase }),
       summary: () => ({
-        address: participant.pseudonyms[0]?.address ?? null,
-        roles: roleNames(participant.applied.roles),
-        enrolled: participant.pseudonyms.length > 0,
-        applicationId: participant.applied.applicationId,
+        address: openHome.pseudonyms[0]?.address ?? null,
+        roles: roleNames(openHome.applied.roles),
+        enrolled: openHome.pseudonyms.length > 0,
+        applicationId: openHome.applied.applicationId,
       }),
-      leaveReadings: () => leaveReadings(participant, agenda, () => connected(surroundings, 'data')),
-      presets: () => importPresets(participant.documents),
+      leaveReadings: () => handOverProofs(openHome, agenda, () => waitForPeer(surroundings, 'data')),
+      presets: () => importPresets(openHome.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
         const { request, table } = z.strictObject({ request: operations['source.import'].request, table: madeTable }).parse(value);
         const { addStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
         return addStretch(member, request, table, signal);
       },
-      copiedDatasets: () => copiedDatasets(participant),
-      grantCopy: (datasetId: unknown) => grantCopy(participant, datasetIds.element.parse(datasetId)),
+      copiedDatasets: () => copiedDatasets(openHome),
+      grantCopy: (datasetId: unknown) => grantCopy(openHome, datasetIds.element.parse(datasetId)),
       noteCopies: (value: unknown) => {
         const { reports, starting } = z.strictObject({ reports: z.array(copyReport), starting: datasetIds }).parse(value);
-        return noteCopies(participant, reports, starting);
+        return noteCopies(openHome, reports, starting);
       },
       ...outletHandlers(async (work) => work(member)),
-      coinsForDelegate: async () => String(await totalBalance(participant, participant.keysOf(0).account.address)),
+      coinsForDelegate: async () => String(await totalBalance(openHome, openHome.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
         const { grantDelegate } = await import('../../../core/services/member/membership/delegates/creation.ts');
@@ -121,22 +121,22 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
  * Before the vault stops, asks the data process to finish the proofs of readings that the vault's unfinished jobs (`agenda`) need.
  * In the result, `left` is true if the vault handed over any such work.
  */
-async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
-  const open = await readingsBeingProved(participant, agenda);
-  const files = open.length === 0 ? undefined : await participant.filesForReadings();
+async function handOverProofs(openHome: OpenHome, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
+  const open = await readingsBeingProved(openHome, agenda);
+  const files = open.length === 0 ? undefined : await openHome.filesForReadings();
   if (files === undefined) return { left: false };
   const facts = open.map(({ dataset: { datasetId, seed }, ...columns }) => ({
     datasetId,
     seed,
-    key: participant.folders.ownFiles(datasetId).key,
+    key: openHome.folders.ownFiles(datasetId).key,
     ...columns,
   }));
-  await (await data()).call('readings.prove', { home: participant.home, datasets: facts, files });
+  await (await data()).call('readings.prove', { home: openHome.home, datasets: facts, files });
   return { left: true };
 }
 
 /** Returns the connection to a peer process. If the peer is restarting, waits up to PEER_WAIT_MS. @throws AppError `SERVICE_ENDED` */
-async function connected({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
+async function waitForPeer({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
   const late = Promise.withResolvers<never>();
   const timer = setResponseTimeout(() => late.reject(notStarted(kind)), PEER_WAIT_MS);
   try {
@@ -150,7 +150,7 @@ function notStarted(kind: string): AppError {
   return new AppError(
     'SERVICE_ENDED',
     {
-      what: say`A background service of Vouchsafe (${serviceWords(kind)}) does not start.`,
+      what: say`A background service of Vouchsafe (${serviceLabel(kind)}) does not start.`,
       consequence: 'This step was not done. Your saved data is safe.',
       remedy: 'Start that service in Settings, then repeat the step.',
     },

@@ -6,9 +6,9 @@
 import { type FolderKeys, HomeFolders } from '../../../core/adapters/datasets/home-folders.ts';
 import type { TableWorker } from '../../../core/adapters/datasets/table-datasets.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
-import { fileWork, foldersOf, givenTo } from '../../../core/services/data/file-work.ts';
+import { fileWork, foldersOf, parseFileWorkArgs } from '../../../core/services/data/file-work.ts';
 import { linkRunner } from '../../../core/services/data/files.ts';
-import { givenToTable, tableFoldersOf, tableWork } from '../../../core/services/data/table-work.ts';
+import { parseTableWorkArgs, tableFoldersOf, tableWork } from '../../../core/services/data/table-work.ts';
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workers } from '../../../core/services/member/home/world.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
@@ -27,7 +27,7 @@ export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>):
     settleFolders: async (home, datasetIds) => (await data()).call('files.settle', { home, datasetIds: [...datasetIds] }),
     async openTables(home, keys) {
       const methods = remoteMethods(
-        { channel: 'tables.work', work: tableWork, givenTo: givenToTable, foldersOf: tableFoldersOf },
+        { channel: 'tables.work', work: tableWork, givenTo: parseTableWorkArgs, foldersOf: tableFoldersOf },
         home,
         keys,
         data,
@@ -35,9 +35,14 @@ export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>):
       return Object.assign(new HomeFolders(home, keys), methods) as unknown as TableWorker;
     },
     openFirstFiles: async (home, keys) =>
-      remoteMethods({ channel: 'files.work', work: fileWork, givenTo, foldersOf }, home, keys, data) as unknown as FirstFiles,
+      remoteMethods(
+        { channel: 'files.work', work: fileWork, givenTo: parseFileWorkArgs, foldersOf },
+        home,
+        keys,
+        data,
+      ) as unknown as FirstFiles,
     viewTable: async (folder, method, request, { signal, onProgress }) =>
-      (await data()).call('tables.view', { folder, method, request }, { signal, onProgress: heardBy(onProgress) }),
+      (await data()).call('tables.view', { folder, method, request }, { signal, onProgress: progressForwarder(onProgress) }),
   };
 }
 
@@ -65,14 +70,14 @@ function remoteMethods(
         const { signal, onProgress } = (args[takes.length] ?? {}) as TransferOptions;
         const given = givenTo(name as never, args.slice(0, takes.length));
         const keys = Object.fromEntries(foldersOf(name as never, given).map((folder) => [folder, keyOf(folder)]));
-        return (await data()).call(channel, { home, name, given, keys }, { signal, onProgress: heardBy(onProgress) });
+        return (await data()).call(channel, { home, name, given, keys }, { signal, onProgress: progressForwarder(onProgress) });
       },
     ]),
   );
 }
 
 /** Forwards the data process's progress to the caller. */
-function heardBy(onProgress: TransferOptions['onProgress']): (value: unknown) => void {
+function progressForwarder(onProgress: TransferOptions['onProgress']): (value: unknown) => void {
   return (value) => {
     const { done, total } = value as { done: number; total: number };
     onProgress?.(done, total);

@@ -42,7 +42,7 @@ export function Coins() {
  * Returns a function that gives two texts for an event. Either text may be empty.
  * `subject` says which request, dataset or person the event is about. `effect` says how the event changed the balance.
  */
-export function useEventWords(): (event: ActivityView) => readonly [subject: string, effect: string] {
+export function useEventDescription(): (event: ActivityView) => readonly [subject: string, effect: string] {
   const t = useTexts('activity');
   const ofListings = useTexts('listings');
   const language = useLanguage();

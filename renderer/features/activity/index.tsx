@@ -33,7 +33,7 @@ import { ProtectionButton } from '../protection/protection-button.tsx';
 import { OwnStatementButton } from '../settlement/own-statement.tsx';
 import styles from './activity.module.css';
 import { accountIn, activityEntries, timeFields, weiFields } from './activity-entries.ts';
-import { Coins, useEventWords } from './coins.tsx';
+import { Coins, useEventDescription } from './coins.tsx';
 import { useEventTitle, useLabels } from './event-title.ts';
 
 const icons: Record<ActivityKind, ReactNode> = {
@@ -90,7 +90,7 @@ export default function Activity() {
 function Entries() {
   const t = useTexts('activity');
   const title = useEventTitle();
-  const wordsOf = useEventWords();
+  const describeEvent = useEventDescription();
   const [query, setQuery] = useState('');
   const [kind, setKind] = useState<ActivityKind | 'all'>('all');
   const labels = useLabels();
@@ -127,7 +127,7 @@ function Entries() {
                   title: title(entry),
                   at: entry.newest.atSeconds,
                   icon: icons[entry.newest.kind],
-                  detail: <Receipts events={entry.events} words={wordsOf(entry.newest)} />,
+                  detail: <Receipts events={entry.events} words={describeEvent(entry.newest)} />,
                 }))}
               />
             )}
@@ -171,7 +171,7 @@ function Receipts({
 function Receipt({ event }: { readonly event: ActivityView }) {
   const t = useTexts('activity');
   const title = useEventTitle()({ newest: event, events: [event] });
-  const [, effect] = useEventWords()(event);
+  const [, effect] = useEventDescription()(event);
   const usesCoins = useUsesCoins();
   const fields = Object.entries(event.fields).filter(([name]) => usesCoins || !weiFields.has(name));
   const label = (name: string) => (hasText('activity', `field.${name}`) ? t(`field.${name}`) : name);

@@ -109,11 +109,11 @@ function TransactionEntry({
   readonly transaction: Transaction;
 }) {
   const t = useTexts('network');
-  const words = useCallWords();
+  const describeCall = useCallDescription();
   return (
     <li className={styles.service}>
       <div className={styles.serviceLine}>
-        <span className={styles.serviceName}>{words(call)}</span>
+        <span className={styles.serviceName}>{describeCall(call)}</span>
         {value !== '0' && <Amount wei={value} />}
         <Badge tone={succeeded ? 'success' : 'danger'}>{t(succeeded ? 'succeeded' : 'reverted')}</Badge>
       </div>
@@ -144,7 +144,7 @@ function TransactionEntry({
 }
 
 /** Returns a function that describes a transaction. If a called contract method has its own UI text, the function uses that text. */
-function useCallWords(): (call: Pick<Transaction, 'kind' | 'contract' | 'method'>) => string {
+function useCallDescription(): (call: Pick<Transaction, 'kind' | 'contract' | 'method'>) => string {
   const t = useTexts('network');
   return ({ kind, contract, method }) => {
     const key = `does.${contract}.${method}`;

@@ -25,15 +25,15 @@ export default function Advanced() {
   const { network, choice } = useOwnNetwork();
   const [, navigate] = useLocation();
   const openNext = useNextScreen();
-  const [, place] = useRoute<{ view: string; block?: string }>('/advanced/:view/:block?');
+  const [, params] = useRoute<{ view: string; block?: string }>('/advanced/:view/:block?');
   const networkId = network?.id ?? '';
   const running = (content: ReactNode) => (
     <WhileRunning key={networkId} network={network}>
       {() => content}
     </WhileRunning>
   );
-  const blocks = /^\d{1,15}$/.test(place?.block ?? '') ? (
-    <BlockPage networkId={networkId} number={Number(place?.block)} />
+  const blocks = /^\d{1,15}$/.test(params?.block ?? '') ? (
+    <BlockPage networkId={networkId} number={Number(params?.block)} />
   ) : (
     <Blocks networkId={networkId} />
   );
@@ -55,7 +55,7 @@ export default function Advanced() {
     ...(network === null ? [] : ofNetwork),
     { id: 'new', label: t('new'), content: <RunNetwork onDone={(to = '/') => openNext(to)} /> },
   ];
-  const selected = (tabs.find(({ id }) => id === place?.view) ?? tabs[0])?.id ?? '';
+  const selected = (tabs.find(({ id }) => id === params?.view) ?? tabs[0])?.id ?? '';
   return (
     <Page>
       <PageHeader title={t('advanced')} actions={choice} />

@@ -72,9 +72,9 @@ function Lines({ lines }: { readonly lines: ResponseOf<'app.logs'> }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard.
     <section className={styles.log} aria-label={t('logLines')} tabIndex={0}>
-      {lines.map((line, place) => (
+      {lines.map((line, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: log lines have no id and no state.
-        <div key={place} className={styles.logLine}>
+        <div key={index} className={styles.logLine}>
           <Time ms={line.atMs} /> <span className={styles.logService}>{line.service}</span> {line.text}
         </div>
       ))}

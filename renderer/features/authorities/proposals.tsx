@@ -45,14 +45,14 @@ export function Proposals({ networkId }: { readonly networkId: string }) {
 function Proposal({ networkId, proposal }: { readonly networkId: string; readonly proposal: ProposalView }) {
   const t = useTexts('authorities');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const deciding = useTask('ownNetwork.decideProposal');
   const [asked, setAsked] = useState<'approve' | 'refuse' | 'explain' | null>(null);
   const [reason, setReason] = useState('');
   const { id, state, proposer, signed, waitsFor, needed, untilMs, remarks } = proposal;
   const isOpen = state === 'waiting' || state === 'approved' || state === 'refused';
   const awaited = state === 'waiting' ? [t('proposal.you'), ...waitsFor] : waitsFor;
-  const words = <p className={styles.words}>{inWords(proposal.words)}</p>;
+  const description = <p className={styles.words}>{localize(proposal.words)}</p>;
   const askButton = (step: NonNullable<typeof asked>) => (
     <Button kind={step === 'approve' ? 'secondary' : 'quiet'} onPress={() => setAsked(step)}>
       {t(step)}
@@ -75,8 +75,8 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
           </Text>
           <Badge tone={tones[state]}>{t(`proposal.${state}`)}</Badge>
         </Row>
-        {words}
-        {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => inWords(remark)).join('\n')}</p>}
+        {description}
+        {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => localize(remark)).join('\n')}</p>}
         {awaited.length > 0 && <Text>{t('proposal.waitsFor', { names: awaited.join(', ') })}</Text>}
         {isOpen && (
           <Text tone="quiet">
@@ -95,7 +95,7 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
       </Stack>
       {asked !== null && (
         <ConfirmDialog isOpen onClose={close} title={t(`${asked}.title`)} confirmLabel={t(asked)} onConfirm={decide}>
-          {words}
+          {description}
           {asked === 'approve' && <p>{t('approve.text')}</p>}
           <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reason.help')} />
         </ConfirmDialog>

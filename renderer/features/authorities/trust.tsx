@@ -52,7 +52,7 @@ export function useConsentFacts(howToStop: string): KeyValue[] {
 export function FaultyAuthorities() {
   const t = useTexts('authorities');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const dismissing = useAction('network.dismissWarning');
   return useCall('network.status', {}).data?.warnings.map(({ company, warning, atMs }) => (
     <Notice
@@ -61,7 +61,7 @@ export function FaultyAuthorities() {
       title={t('warning', { company, time: formatTime(atMs, language) })}
       action={<Button onPress={() => void dismissing.run({ company }).catch(toastError)}>{t('dismiss')}</Button>}
     >
-      {inWords(warning)}
+      {localize(warning)}
     </Notice>
   ));
 }

@@ -70,13 +70,13 @@ export function CheckedKeys(props: ContributorsProps) {
 
 function CheckProgress() {
   const t = useTexts('ceremony');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const progress = useCall('network.keysProgress', {}, { everyMs: 500 }).data;
   return (
     <ProgressBar
       label={t('checking')}
       value={progress?.fraction ?? null}
-      detail={progress?.detail === undefined ? undefined : inWords(progress.detail)}
+      detail={progress?.detail === undefined ? undefined : localize(progress.detail)}
     />
   );
 }

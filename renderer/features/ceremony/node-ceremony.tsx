@@ -10,16 +10,16 @@ import { Button, Card, ConfirmDialog, Notice, Row, Stack, Text } from '../../ui/
 
 export function NodeCeremony({ networkId, progress }: { readonly networkId: string; readonly progress: PlanProgress }) {
   const t = useTexts('ceremony');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const givingUp = useAction('ownNetwork.giveUpCeremony');
   const [isAsked, setAsked] = useState(false);
   return (
     <Card title={t('nodes')}>
       <Stack gap={3}>
-        <Text>{inWords(planStep(progress))}</Text>
+        <Text>{localize(planStep(progress))}</Text>
         {progress.error !== null && (
           <Notice kind="warning" title={t('nodes.delayed')}>
-            {inWords(progress.error)}
+            {localize(progress.error)}
           </Notice>
         )}
         <Text tone="quiet">{t('nodes.text')}</Text>

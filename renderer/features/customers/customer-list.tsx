@@ -108,10 +108,10 @@ function CustomerState({ customer: { state, secondUses } }: { readonly customer:
 
 function Machine({ machine: { name, state, refusal, declined, unanswered } }: { readonly machine: CustomerMachineView }) {
   const t = useTexts('customers');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const notes = [
     t(`machine.${state}`),
-    ...(refusal === null ? [] : [inWords(refusal)]),
+    ...(refusal === null ? [] : [localize(refusal)]),
     ...(declined.length === 0 ? [] : [t('declined', { columns: declined.join(', ') })]),
     ...(unanswered.length === 0 ? [] : [t('unanswered', { columns: unanswered.join(', ') })]),
   ];

@@ -119,7 +119,7 @@ function useNames() {
   const names = typed.split('\n').flatMap((line) => line.trim() || []);
   const keys = names.map((name) => name.normalize().toLowerCase());
   const invalid = names.find((name) => !customerName.safeParse(name).success);
-  const twice = names.find((_, place) => keys.indexOf(keys[place] as string) < place);
+  const twice = names.find((_, index) => keys.indexOf(keys[index] as string) < index);
   const problem = invalid ? t('names.invalid', { name: invalid, most: CUSTOMER_NAME_MAX }) : twice && t('names.twice', { name: twice });
   const fields = (
     <Stack gap={2}>

@@ -26,10 +26,10 @@ export function isRowTime({ number }: FoundColumn, { time }: InspectionView['lay
 }
 
 export function choicesFor({ columns, layout }: Found, preset: Preset | undefined): readonly ColumnChoice[] {
-  return columns.map((column, place) => ({
+  return columns.map((column, index) => ({
     unit: null,
     title: column.title ?? '',
-    isRecorded: isRowTime(column, layout) || (preset?.columns ? isAmong(preset.columns, column) : place < COLUMNS_MAX - 1),
+    isRecorded: isRowTime(column, layout) || (preset?.columns ? isAmong(preset.columns, column) : index < COLUMNS_MAX - 1),
   }));
 }
 
@@ -37,13 +37,13 @@ export function choicesFor({ columns, layout }: Found, preset: Preset | undefine
 export function choicesAfter(choices: readonly ColumnChoice[], before: Found, now: Found, preset: Preset | undefined) {
   const namesOf = ({ columns }: Found) => JSON.stringify(columns.map(({ name }) => name));
   if (namesOf(before) !== namesOf(now)) return choicesFor(now, preset);
-  return now.columns.map((column, place): ColumnChoice => {
-    const { isRecorded, unit, title } = choices[place] as ColumnChoice;
+  return now.columns.map((column, index): ColumnChoice => {
+    const { isRecorded, unit, title } = choices[index] as ColumnChoice;
     // If the detected unit has changed, the user has just answered a question about it.
     // That answer replaces any unit that the user typed earlier.
     return {
       isRecorded: isRecorded || isRowTime(column, now.layout),
-      unit: column.unit === before.columns[place]?.unit ? unit : null,
+      unit: column.unit === before.columns[index]?.unit ? unit : null,
       title,
     };
   });
@@ -55,8 +55,8 @@ export function finalName({ name }: FoundColumn, choice: ColumnChoice | undefine
 }
 
 export function nameProblems(columns: readonly FoundColumn[], choices: readonly ColumnChoice[]) {
-  const all = columns.map((column, place) => finalName(column, choices[place]));
-  return all.map((name, place) => (name === columns[place]?.name ? null : nameProblem(name, all)));
+  const all = columns.map((column, index) => finalName(column, choices[index]));
+  return all.map((name, index) => (name === columns[index]?.name ? null : nameProblem(name, all)));
 }
 
 /**
@@ -64,8 +64,8 @@ export function nameProblems(columns: readonly FoundColumn[], choices: readonly 
  * Each unit also records the file's unit that it replaces, so a preset applies it only to later files that state the same unit.
  */
 export function withChoices(known: ImportOptions, columns: readonly FoundColumn[], choices: readonly ColumnChoice[]): ImportOptions {
-  const units = columns.flatMap(({ id, type, unit, fileUnit }, place) => {
-    const chosen = choices[place]?.unit?.trim() ?? unit;
+  const units = columns.flatMap(({ id, type, unit, fileUnit }, index) => {
+    const chosen = choices[index]?.unit?.trim() ?? unit;
     return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
   });
   const { names: earlier = {}, ...others } = known;
@@ -73,8 +73,8 @@ export function withChoices(known: ImportOptions, columns: readonly FoundColumn[
     // Keep a preset's names for sensors that do not occur in this file.
     ...Object.entries(earlier).filter(([key]) => columns.every(({ id }) => id !== key)),
     ...columns
-      .map((column, place) => [column.id, finalName(column, choices[place])])
-      .filter(([, name], place) => name !== columns[place]?.name),
+      .map((column, index) => [column.id, finalName(column, choices[index])])
+      .filter(([, name], index) => name !== columns[index]?.name),
   ];
   const importOptions = names.length === 0 ? others : { ...others, names: Object.fromEntries(names) };
   return units.length === 0 ? importOptions : withOptions(importOptions, { units: Object.fromEntries(units) });

@@ -50,17 +50,17 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   const labels = useDistinctNames()(columns);
   const problems = nameProblems(columns, choices);
   // A column with an invalid name is shown even if the search does not match it, because that name blocks the import.
-  const found = columns.flatMap((column, place) =>
-    problems[place] !== null || matches(search, labels[place], choices[place]?.title) ? [{ column, place }] : [],
+  const found = columns.flatMap((column, index) =>
+    problems[index] !== null || matches(search, labels[index], choices[index]?.title) ? [{ column, place: index }] : [],
   );
   const wanted = Math.min(shown, found.length);
   useEffect(() => {
     if (drawn < wanted) startTransition(() => setDrawn(drawn + drawnAtOnce));
   }, [drawn, wanted]);
-  const change = useCallback((place: number, choice: ColumnChoice) => onChange((before) => before.with(place, choice)), [onChange]);
+  const change = useCallback((index: number, choice: ColumnChoice) => onChange((before) => before.with(index, choice)), [onChange]);
   const tick = (isRecorded: boolean) => {
-    const places = new Set(found.flatMap(({ column, place }) => (isRowTime(column, layout) ? [] : place)));
-    onChange((before) => before.map((choice, place) => (places.has(place) ? { ...choice, isRecorded } : choice)));
+    const indexes = new Set(found.flatMap(({ column, place }) => (isRowTime(column, layout) ? [] : place)));
+    onChange((before) => before.map((choice, index) => (indexes.has(index) ? { ...choice, isRecorded } : choice)));
   };
   return (
     <Stack gap={3}>
@@ -69,8 +69,8 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
         <table className={styles.table}>
           <thead>
             <tr>
-              {['name', 'type', 'unit', 'chart', 'range', 'mean', 'missing'].map((heading, place) => (
-                <th key={heading} scope="col" className={place > 3 ? styles.end : undefined}>
+              {['name', 'type', 'unit', 'chart', 'range', 'mean', 'missing'].map((heading, index) => (
+                <th key={heading} scope="col" className={index > 3 ? styles.end : undefined}>
                   {t(`columns.${heading}`)}
                 </th>
               ))}
@@ -137,7 +137,7 @@ function Tools({ choices, search, onSearch, onTick }: ToolsProps) {
 
 interface RowProps extends NameProps {
   readonly place: number;
-  readonly onChange: (place: number, choice: ColumnChoice) => void;
+  readonly onChange: (index: number, choice: ColumnChoice) => void;
   readonly onKind: OnKind;
 }
 

@@ -5,7 +5,7 @@ import { useTexts } from '../../app/texts.ts';
 import { StateBadge, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { useQueue } from '../queue/use-queue.ts';
-import { useShareWords } from '../shares/facts.tsx';
+import { useShareFormat } from '../shares/facts.tsx';
 import { useShares } from '../shares/use-shares.ts';
 import styles from './dataset-list.module.css';
 
@@ -34,7 +34,7 @@ export function DatasetAccess({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('shares');
   const priceOf = usePriceText();
   const nameOf = usePersonName();
-  const words = useShareWords();
+  const shareTexts = useShareFormat();
   const { listed, shares } = useAccess(datasetId);
   const shortened = (names: readonly string[]) => {
     const shown = names.slice(0, NAMES_SHOWN).join(', ');
@@ -42,8 +42,8 @@ export function DatasetAccess({ datasetId }: { readonly datasetId: string }) {
   };
   const buyers = listed?.buyers.filter(({ paid }) => paid > 0).map(({ buyer }) => nameOf(buyer, 'consumer')) ?? [];
   const partners = shares.map((share) => {
-    const notes = [words.price(share), ...(share.state === 'active' ? [] : [t(`state.${share.state}`)])];
-    return `${words.party(share)} (${notes.join(' · ')})`;
+    const notes = [shareTexts.price(share), ...(share.state === 'active' ? [] : [t(`state.${share.state}`)])];
+    return `${shareTexts.party(share)} (${notes.join(' · ')})`;
   });
   return (
     <div className={styles.access}>

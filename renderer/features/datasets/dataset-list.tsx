@@ -46,7 +46,7 @@ export function DatasetList({
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
-  const words = useTexts('deleting');
+  const ofDeleting = useTexts('deleting');
   const [shelf, setShelf] = useState<(typeof shelves)[number]>('current');
   const { result: datasets, pager } = usePage('dataset.list', { search, archived: shelf === 'archived', withoutOfferParts: search === '' });
   const hasNone = useCall('dataset.summary', {}).data?.total === 0;
@@ -73,10 +73,10 @@ export function DatasetList({
                 }
                 search={{ label: t('search'), value: search, onChange: setSearch }}
                 filter={{
-                  label: words('shelf'),
+                  label: ofDeleting('shelf'),
                   value: shelf,
                   onChange: setShelf,
-                  options: shelves.map((id) => ({ id, label: words(`shelf.${id}`) })),
+                  options: shelves.map((id) => ({ id, label: ofDeleting(`shelf.${id}`) })),
                 }}
               />
             }
@@ -93,7 +93,7 @@ export function DatasetList({
                     selected={selected}
                     empty={
                       shelf === 'archived' || (!hasNone && search === '') ? (
-                        <EmptyState icon={<Database />} title={words(`none.${shelf}`)} text={words(`none.${shelf}-text`)} />
+                        <EmptyState icon={<Database />} title={ofDeleting(`none.${shelf}`)} text={ofDeleting(`none.${shelf}-text`)} />
                       ) : hasNone ? (
                         <EmptyState
                           icon={<Database />}

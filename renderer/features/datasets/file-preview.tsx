@@ -27,9 +27,9 @@ export function FilePreview({ preview }: { readonly preview: InspectionView['pre
           <thead>
             <tr>
               <th scope="col">{t('preview.line')}</th>
-              {columns.map(({ number, type }, place) => (
+              {columns.map(({ number, type }, index) => (
                 <th key={number} scope="col" data-kind={type}>
-                  {labels[place]}
+                  {labels[index]}
                   <KindLabel kind={type} />
                 </th>
               ))}
@@ -66,9 +66,9 @@ function Rows({
       {rows.map(({ line, cells }) => (
         <tr key={line}>
           <th scope="row">{formatCount(line, language)}</th>
-          {cells.map(({ text, kind }, place) => (
+          {cells.map(({ text, kind }, index) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: the columns never change their order
-            <td key={place} data-kind={kind} data-column={columns[place]?.type}>
+            <td key={index} data-kind={kind} data-column={columns[index]?.type}>
               {kind === 'missing' || kind === 'odd' ? (
                 <>
                   {kindIcons[kind]}

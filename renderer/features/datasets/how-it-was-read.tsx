@@ -14,7 +14,7 @@ import { Chosen, ImportOptionFields, type OptionsProps } from './import-options.
 const zones = [
   ...new Set([
     ...['UTC', new Intl.DateTimeFormat().resolvedOptions().timeZone],
-    ...Array.from({ length: 27 }, (_, place) => fixedZone(place - 12)),
+    ...Array.from({ length: 27 }, (_, index) => fixedZone(index - 12)),
     ...Intl.supportedValuesOf('timeZone'),
   ]),
 ];
@@ -41,7 +41,7 @@ function optionsAsked(questions: readonly OpenQuestion[]): readonly string[] {
 
 export function Questions({ questions, onChoose }: ReadingProps) {
   const t = useTexts('datasets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (questions.length === 0) return null;
   return (
     <Notice kind="warning" title={t('reading.open')}>
@@ -49,10 +49,10 @@ export function Questions({ questions, onChoose }: ReadingProps) {
         {questions.map(({ id, about, choices, chosen }) => (
           <Select
             key={id}
-            label={inWords(about)}
+            label={localize(about)}
             value={String(chosen)}
             onChange={(choice) => onChoose(id, Number(choice))}
-            options={choices.map(({ words }, place) => ({ id: String(place), label: inWords(words) }))}
+            options={choices.map(({ words }, index) => ({ id: String(index), label: localize(words) }))}
           />
         ))}
       </div>
@@ -66,8 +66,8 @@ export function MainChoices({ inspection: { time, layout }, questions, answers, 
   const asked = optionsAsked(questions);
   const zone = answers.zone ?? layout.zone;
   const isLocal = zone !== null || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
-  const sheets = layout.sheets.map((label, place) => ({ id: String(place), value: label, label }));
-  const tables = layout.tables.map((lines, place) => ({ id: String(place), value: place + 1, label: t('option.lines', lines) }));
+  const sheets = layout.sheets.map((label, index) => ({ id: String(index), value: label, label }));
+  const tables = layout.tables.map((lines, index) => ({ id: String(index), value: index + 1, label: t('option.lines', lines) }));
   return (
     <>
       {sheets.length > 1 && <Chosen name="sheet" options={sheets} answers={answers} onChange={onChange} />}
@@ -90,12 +90,12 @@ export function MainChoices({ inspection: { time, layout }, questions, answers, 
 /** Lists what the import has decided, above the fields that override it. `inspection` is null for a file that could not be read. */
 export function HowItWasRead({ inspection, questions, answers, onChange }: ReadingProps & { readonly inspection: InspectionView | null }) {
   const t = useTexts('datasets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <Stack gap={4}>
       {inspection !== null && (
         <ul className={styles.decisions}>
-          {inspection.decisions.map(inWords).map((decision) => (
+          {inspection.decisions.map(localize).map((decision) => (
             <li key={decision}>{decision}</li>
           ))}
         </ul>

@@ -20,7 +20,7 @@ import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
 import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-it-was-read.tsx';
 import styles from './import-form.module.css';
-import { KeepAsPreset, type Keeping, newPresetName } from './presets.tsx';
+import { KeepAsPreset, newPresetName, type PresetChoice } from './presets.tsx';
 
 /** How many warnings about losses are visible before the user expands the list. */
 const LOSSES_SHOWN = 2;
@@ -84,9 +84,9 @@ export function ImportForm({ inspection, reading, known: { answers: known, prese
   const [pseudonym, setPseudonym] = useState('0');
   const [tab, setTab] = useState('columns');
   const importing = useTask('dataset.import');
-  const recorded = choices.flatMap(({ isRecorded }, place) => (isRecorded ? [place] : []));
+  const recorded = choices.flatMap(({ isRecorded }, index) => (isRecorded ? [index] : []));
   const losses = inspection.losses.filter(
-    ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((place) => columns[place]?.name === column),
+    ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((index) => columns[index]?.name === column),
   );
   const problem = problemOf(inspection, choices, name, keeping);
   const accepted = [...new Set([...(preset?.accepted ?? []), ...inspection.topics])];
@@ -159,8 +159,13 @@ function useChoices(inspection: InspectionView, preset: Preset | undefined) {
 }
 
 /** Returns the key of the text that says why the import cannot start, or null if it can. */
-function problemOf({ columns, layout }: InspectionView, choices: readonly ColumnChoice[], name: string, keeping: Keeping): string | null {
-  const optional = columns.flatMap((column, place) => (isRowTime(column, layout) ? [] : (choices[place]?.isRecorded ?? false)));
+function problemOf(
+  { columns, layout }: InspectionView,
+  choices: readonly ColumnChoice[],
+  name: string,
+  keeping: PresetChoice,
+): string | null {
+  const optional = columns.flatMap((column, index) => (isRowTime(column, layout) ? [] : (choices[index]?.isRecorded ?? false)));
   if (optional.length > 0 && !optional.includes(true)) return 'columns.problem.none';
   if (optional.filter(Boolean).length >= COLUMNS_MAX) return 'columns.problem.many';
   if (nameProblems(columns, choices).some((problem) => problem !== null)) return 'columns.problem.name';
@@ -189,9 +194,9 @@ function Pseudonym({ value, onChange }: { readonly value: string; readonly onCha
 function Losses({ losses }: Pick<InspectionView, 'losses'>) {
   const t = useTexts('datasets');
   const ofReceived = useTexts('received');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (losses.length === 0) return null;
-  const all = [...new Set(losses.map(({ words }) => inWords(words)))].map((loss) => <li key={loss}>{loss}</li>);
+  const all = [...new Set(losses.map(({ words }) => localize(words)))].map((loss) => <li key={loss}>{loss}</li>);
   if (losses.every(({ isFine }) => isFine))
     return (
       <Disclosure title={ofReceived('rounding')}>

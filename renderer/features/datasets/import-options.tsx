@@ -20,7 +20,7 @@ type Layout = InspectionView['layout'];
 const asFound = 'as-found';
 const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
-const columnId = (place: number) => `(column ${place + 1})`;
+const columnId = (index: number) => `(column ${index + 1})`;
 
 /** Parses the typed start time. If the time is ambiguous or does not exist, returns null, which then fails the option's validation. */
 function startOf(text: string, importOptions: ImportOptions): string | null {
@@ -40,8 +40,8 @@ export function ImportOptionFields({
   const t = useTexts('datasets');
   const isText = layout === null || layout.sheets.length === 0;
   const hasLines = layout?.hasLines ?? true;
-  const labels = useDistinctNames()(layout?.names.map((name, place) => ({ name, number: place + 1 })) ?? []);
-  const columns = labels.map((label, place) => ({ id: columnId(place), label }));
+  const labels = useDistinctNames()(layout?.names.map((name, index) => ({ name, number: index + 1 })) ?? []);
+  const columns = labels.map((label, index) => ({ id: columnId(index), label }));
   return (
     <div className={styles.changes}>
       {layout === null && <Typed name="sheet" {...optionsProps} />}
@@ -174,15 +174,15 @@ function Columns({
   const chosen = answers[name]?.map(idOf) ?? found.map(columnId);
   return (
     <Stack gap={2}>
-      {[...chosen, none].map((id, place) => (
+      {[...chosen, none].map((id, index) => (
         <Select
           // biome-ignore lint/suspicious/noArrayIndexKey: the dropdown must keep the focus when the user picks another column
-          key={place}
-          label={place === 0 ? t(`option.${name}`) : t('option.further', { option: t(`option.${name}`), number: place + 1 })}
-          hideLabel={place > 0}
+          key={index}
+          label={index === 0 ? t(`option.${name}`) : t('option.further', { option: t(`option.${name}`), number: index + 1 })}
+          hideLabel={index > 0}
           value={id}
-          onChange={(next) => onChange({ [name]: [...new Set(chosen.toSpliced(place, 1, next))].filter((each) => each !== none) })}
-          options={[{ id: none, label: t(place === 0 ? 'option.no-column' : 'option.no-further') }, ...options]}
+          onChange={(next) => onChange({ [name]: [...new Set(chosen.toSpliced(index, 1, next))].filter((each) => each !== none) })}
+          options={[{ id: none, label: t(index === 0 ? 'option.no-column' : 'option.no-further') }, ...options]}
         />
       ))}
     </Stack>

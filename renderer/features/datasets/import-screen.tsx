@@ -31,20 +31,20 @@ export function ImportScreen({
   const openNext = useNextScreen();
   const [isForShare] = useRoute('/datasets/import/share');
   const sample = useAction('file.sample');
-  const left = batch === null ? null : afterFirst(batch);
+  const remaining = batch === null ? null : afterFirst(batch);
   const done = (dataset: DatasetView) => {
-    onBatch(left);
+    onBatch(remaining);
     toast({
       kind: 'success',
       text: t('import.done', { name: dataset.name, count: dataset.rows, rows: formatCount(dataset.rows, language) }),
       ...(requestId === null ? {} : { action: { label: t('import.back-to-requirement'), to: `/open-requirements/${requestId}` } }),
     });
-    if (left === null) openNext(`/datasets/${dataset.datasetId}${isForShare ? '/share' : ''}`);
+    if (remaining === null) openNext(`/datasets/${dataset.datasetId}${isForShare ? '/share' : ''}`);
   };
   return (
     <Page width="full">
       <PageHeader
-        {...wordsOf(batch, t)}
+        {...pageHeading(batch, t)}
         back={
           requestId === null
             ? { to: '/datasets', label: t('title') }
@@ -88,7 +88,7 @@ export function ImportScreen({
 }
 
 /** Returns the page's title and introduction for the current files. */
-function wordsOf(batch: Batch | null, t: TFunction): { readonly title: string; readonly lead: string } {
+function pageHeading(batch: Batch | null, t: TFunction): { readonly title: string; readonly lead: string } {
   if (batch === null) return { title: t('import.title'), lead: t('import.lead') };
   const { files, isTogether } = batch;
   const title = t('import.title-of', { file: files[0].name });

@@ -1,7 +1,7 @@
 /** Reads the files for one dataset and shows the import form. If the files can be read in several ways, the user chooses how. */
 
 import { startTransition, useEffect, useRef, useState } from 'react';
-import { type ImportOptions, placeOptions, withExpectedUnits, withOptions } from '../../../core/dataset/import/options.ts';
+import { type ImportOptions, tableLocationOptions, withExpectedUnits, withOptions } from '../../../core/dataset/import/options.ts';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { FileView, InspectionView } from '../../../electron/views.ts';
@@ -69,13 +69,14 @@ function optionsAsked({ choices }: OpenQuestion): readonly string[] {
  * If one of them changes, this function resets the user's choices and answers about the columns.
  */
 function withoutStale(choices: UserChoices, changed: readonly string[]): UserChoices {
-  const moved = placeOptions.findIndex((name) => changed.includes(name));
+  const moved = tableLocationOptions.findIndex((name) => changed.includes(name));
   const ofSensors = ['kinds', 'units', 'names', 'outliers'];
   const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'split', 'quality', ...ofSensors];
   const renames = ['sensor', 'split', 'overlap'].some((name) => changed.includes(name));
-  const stale = moved >= 0 ? [...placeOptions.slice(moved + 1), ...ofColumns] : renames ? ofSensors : [];
+  const stale = moved >= 0 ? [...tableLocationOptions.slice(moved + 1), ...ofColumns] : renames ? ofSensors : [];
   const namesNoStale = (question: OpenQuestion) => question.choices.every(({ answer }) => stale.every((name) => !(name in answer)));
-  const stillHolds = (question: OpenQuestion) => placeOptions.slice(0, moved + 1).some((name) => optionsAsked(question).includes(name));
+  const stillHolds = (question: OpenQuestion) =>
+    tableLocationOptions.slice(0, moved + 1).some((name) => optionsAsked(question).includes(name));
   return {
     ...choices,
     questions: choices.questions.filter(moved < 0 ? namesNoStale : stillHolds),

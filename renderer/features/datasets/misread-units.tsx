@@ -6,13 +6,13 @@ import { Button, ErrorPanel, Notice, Stack, Text } from '../../ui/index.ts';
 
 export function MisreadUnits({ dataset: { datasetId, name, misreadUnits } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const confirm = useAction('dataset.confirm-units');
   if (misreadUnits.length === 0) return null;
   return (
     <Notice kind="warning" title={t('misread.title', { name })}>
       <Stack gap={2}>
-        {misreadUnits.map(inWords).map((line) => (
+        {misreadUnits.map(localize).map((line) => (
           <Text key={line}>{line}</Text>
         ))}
         <Text>{t('misread.help')}</Text>

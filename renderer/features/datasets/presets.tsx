@@ -57,13 +57,19 @@ export function PresetNotice({
   );
 }
 
-export interface Keeping {
+export interface PresetChoice {
   readonly isKept: boolean;
   readonly name: string;
 }
 
 /** Lets the user save the import settings as a preset. */
-export function KeepAsPreset({ keeping, onChange }: { readonly keeping: Keeping; readonly onChange: (keeping: Keeping) => void }) {
+export function KeepAsPreset({
+  keeping,
+  onChange,
+}: {
+  readonly keeping: PresetChoice;
+  readonly onChange: (keeping: PresetChoice) => void;
+}) {
   const t = useTexts('datasets');
   return (
     <Stack gap={3}>

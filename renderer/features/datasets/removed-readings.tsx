@@ -8,7 +8,7 @@ const COLUMNS_SHOWN = 5;
 
 export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const removed = useCall('dataset.removedReadings', { datasetId }, { enabled: hasOriginal });
   const saving = useTask('dataset.save');
   const confirm = useAction('dataset.confirm-gaps');
@@ -23,7 +23,7 @@ export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: {
       <Stack gap={2}>
         {removed.data
           .slice(0, COLUMNS_SHOWN)
-          .map(inWords)
+          .map(localize)
           .map((line) => (
             <Text key={line}>{line}</Text>
           ))}

@@ -127,12 +127,12 @@ function Files({ files, onFile }: Pick<WatchedFolderView, 'files'> & ByHand) {
 function FileEntry({ file, onFile }: { readonly file: WatchedFolderView['files'][number] } & ByHand) {
   const { name, state, cameUnwatched, datasetId, repeats, error } = file;
   const t = useTexts('watched-folder');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const choose = useAction('file.watched');
   const remarks = [
     ...(cameUnwatched ? [t('came-unwatched')] : []),
     ...(repeats === null ? [] : [t('repeats', { name: repeats })]),
-    ...(error === null ? [] : [[error.what, error.consequence, error.remedy].map(inWords).join(' ')]),
+    ...(error === null ? [] : [[error.what, error.consequence, error.remedy].map(localize).join(' ')]),
   ];
   const byHand = () => choose.run({ name }).then(onFile, () => undefined); // the panel below shows the error
   return (

@@ -26,7 +26,7 @@ export function monthsShown(sums: readonly { readonly period: string; readonly w
 
 function monthsUpTo(last: string): string[] {
   const [year = 0, month = 0] = last.split('-').map(Number);
-  return Array.from({ length: MONTHS_SHOWN }, (_, place) =>
-    new Date(Date.UTC(year, month - MONTHS_SHOWN + place)).toISOString().slice(0, 7),
+  return Array.from({ length: MONTHS_SHOWN }, (_, index) =>
+    new Date(Date.UTC(year, month - MONTHS_SHOWN + index)).toISOString().slice(0, 7),
   );
 }

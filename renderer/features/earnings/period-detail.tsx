@@ -48,12 +48,12 @@ export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClo
   const [, navigate] = useLocation();
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const name = usePeriodName()(period);
   const { result, pager } = usePage('offer.payments', { side: 'owner', period });
   const statementOf = (all: ResponseOf<'offer.payments'>) => ({
     title: t('statement', { period: name }),
-    ...(all.asOfMs !== undefined && { warning: inWords(madeOffline(all.asOfMs)) }),
+    ...(all.asOfMs !== undefined && { warning: localize(madeOffline(all.asOfMs)) }),
     notes: [
       t('statement.of', { name: profile?.name, network: profile?.networkName }),
       t('statement.made', { time: formatTime(Date.now(), language, true) }),

@@ -7,10 +7,10 @@ import { useLocalizedText } from '../../app/texts.ts';
 import styles from './sentence-list.module.css';
 
 export function SentenceList({ sentences }: { readonly sentences: readonly LocalizedText[] }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <ul className={styles.list}>
-      {[...new Set(sentences.map(inWords))].map((text) => (
+      {[...new Set(sentences.map(localize))].map((text) => (
         <li key={text}>{text}</li>
       ))}
     </ul>

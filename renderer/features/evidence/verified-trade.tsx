@@ -11,7 +11,7 @@ import { SentenceList } from './sentence-list.tsx';
  */
 export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
   const t = useTexts('evidence');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { price, rows, terms, columns } = view;
   const copyable = (key: string, text: string) => ({ label: t(key), value: <Copyable text={text} label={t(key)} /> });
   const facts = [
@@ -39,7 +39,7 @@ export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
     <Stack gap={4}>
       {/* A refunded trade has valid evidence too, but it must not look like a success. */}
       <Notice kind={view.outcome === 'paid' ? 'success' : 'warning'} title={t(`verdict.${view.verdict}`)}>
-        {inWords(view.summary)}
+        {localize(view.summary)}
       </Notice>
       <KeyValueList items={facts} />
       <Section title={t('conditions')}>

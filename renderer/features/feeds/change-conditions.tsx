@@ -14,7 +14,14 @@ import { Fields } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
-import { type ConditionsDraft, conditionsDraftOf, correctionOf, numberColumns, promisedIn, trialOf } from './conditions-draft.ts';
+import {
+  buildPlanRequest,
+  type ConditionsDraft,
+  changedConditions,
+  conditionsDraftOf,
+  numberColumns,
+  parseConditions,
+} from './conditions-draft.ts';
 import { withRanges } from './feed-draft.ts';
 import styles from './feeds.module.css';
 import { shownPeriod } from './periods.ts';
@@ -38,9 +45,9 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
   const change = (changed: Partial<ConditionsDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { columns } = draft;
   const others = numberColumns(feed).filter(({ series }) => !columns.some((column) => column.series === series));
-  const promised = promisedIn(draft, language);
-  const correction = promised && correctionOf(feed.promise, promised);
-  const plan = usePlan(promised && trialOf(feed, promised));
+  const promised = parseConditions(draft, language);
+  const correction = promised && changedConditions(feed.promise, promised);
+  const plan = usePlan(promised && buildPlanRequest(feed, promised));
   const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
   // Saving is allowed even if the check against past periods failed, because a restored feed may not have its source.
   const save = correction && (() => call('feed.change', { name: feed.name, ...correction, publicConditions }));
@@ -76,7 +83,7 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
           options={others.map((column) => ({ id: column.series, label: columnName(column) }))}
         />
       )}
-      {ranged.some((column, place) => column !== columns[place]) && (
+      {ranged.some((column, index) => column !== columns[index]) && (
         <Row>
           <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
         </Row>

@@ -38,7 +38,7 @@ export function conditionsDraftOf(
 }
 
 /** Parses the form into conditions. Returns null while a field is invalid. */
-export function promisedIn({ columns, minRows, coverage, maxGapSeconds }: ConditionsDraft, language: string): Promised | null {
+export function parseConditions({ columns, minRows, coverage, maxGapSeconds }: ConditionsDraft, language: string): Promised | null {
   const between = rangesOf(columns, language);
   const rows = readCount(minRows.trim() || '1', decimalMarkOf(language));
   return between === null || !rows.ok ? null : { between, minRows: rows.value, coverage, maxGapSeconds };
@@ -48,7 +48,7 @@ export function promisedIn({ columns, minRows, coverage, maxGapSeconds }: Condit
  * Returns only the conditions that have changed, or null if none has.
  * An unchanged coverage must be left out, because sending it makes the feed measure its sampling rate again.
  */
-export function correctionOf(before: Promised, after: Promised) {
+export function changedConditions(before: Promised, after: Promised) {
   const between = after.between.filter(
     ({ title, low, high }) => !before.between.some((old) => old.title === title && old.low === low && old.high === high),
   );
@@ -64,7 +64,7 @@ export function correctionOf(before: Promised, after: Promised) {
 }
 
 /** Returns the request that tries `promised` on the source's past periods. */
-export function trialOf({ name, source, price, admits, everyReading, columns, cadence }: FeedView, promised: Promised) {
+export function buildPlanRequest({ name, source, price, admits, everyReading, columns, cadence }: FeedView, promised: Promised) {
   const { periodSeconds, zone, every, hours } = cadence;
   return {
     name,

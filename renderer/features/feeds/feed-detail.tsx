@@ -207,11 +207,11 @@ function Overview({ feed }: Shown) {
   const settings = useSettingFacts(feed);
   const priceOf = usePriceText();
   const facts = useFacts();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { source, cadence, columns, late, state } = feed;
   const language = useLanguage();
   const { coverage } = feed.promise;
-  const notes = feed.columnNotes.map(inWords).join(' ');
+  const notes = feed.columnNotes.map(localize).join(' ');
   const admits = feed.admits === 'link' && feed.needsApproval ? 'linkApproved' : feed.admits;
   const usesCoins = useUsesCoins();
   const earned = { label: ofListings('earned'), value: <Total wei={feed.earned} side="owner" of={feed.listingId} /> };

@@ -23,7 +23,7 @@ import { type SeriesAnswers, seriesFit } from '../../../core/sharing/listings/te
 import { readableTitles } from '../../model/readable-titles.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
-import { type HoursDraft, hoursDraftOf, hoursIn } from './hours-draft.ts';
+import { type HoursDraft, hoursDraftOf, parseHoursDraft } from './hours-draft.ts';
 
 export interface ColumnDraft {
   readonly series: string;
@@ -157,7 +157,7 @@ export function completenessChoice({ coverage, maxGapSeconds }: Completeness): P
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
   const { source, template, fromMs, admits, chart } = draft;
   const name = draft.name.trim();
-  const hours = hoursIn(draft.hours);
+  const hours = parseHoursDraft(draft.hours);
   const shape = template === null ? ownShape(draft, hours?.zone ?? localZone(), language) : templateShape(template, draft.matches);
   if (name === '' || shape === null || hours === undefined) return null;
   return {
@@ -203,8 +203,8 @@ function templateShape(template: Template, matches: FeedDraft['matches']) {
  */
 export function matchedColumns(columns: readonly TemplateColumn[], matches: FeedDraft['matches']): FeedChoice['columns'] | null {
   const chosen: FeedChoice['columns'] = [];
-  for (const [place, column] of columns.entries()) {
-    const match = matches[place];
+  for (const [index, column] of columns.entries()) {
+    const match = matches[index];
     if (match === undefined || (match.series && !['fits', 'converts'].includes(seriesFit(column, match.series, match)))) return null;
     chosen.push({ ...match, series: match.series?.name ?? null, title: column.title });
   }

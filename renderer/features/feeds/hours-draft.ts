@@ -18,7 +18,7 @@ export function hoursDraftOf(hours: WorkingHours | null, language?: string): Hou
 }
 
 /** Parses the fields. Returns null if they are empty, which means that the machine always runs, and undefined while a field is invalid. */
-export function hoursIn(draft: HoursDraft): WorkingHours | null | undefined {
+export function parseHoursDraft(draft: HoursDraft): WorkingHours | null | undefined {
   if (`${draft.shifts}${draft.daysOff}`.trim() === '') return null;
   const shifts = readShifts(draft.shifts.trim() || shiftsText([allWeek]));
   const daysOff = readDaysOff(draft.daysOff);

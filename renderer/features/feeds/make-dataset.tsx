@@ -34,7 +34,7 @@ interface MakeDatasetProps {
 
 export function MakeDataset({ source, forSale, onClose }: MakeDatasetProps) {
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const ofParts = useTexts('parts');
   const t = useTexts('feeds');
   const ofDatasets = useTexts('datasets');
@@ -62,7 +62,7 @@ export function MakeDataset({ source, forSale, onClose }: MakeDatasetProps) {
       ...(name.trim() !== '' && { datasetName: name.trim() }),
     });
     if (rounded.length > 0) toast({ text: t('dataset.rounded', { titles: rounded.join(', ') }), stays: true });
-    if (warnings.length > 0) toast({ text: warnings.map(inWords).join(' '), stays: true });
+    if (warnings.length > 0) toast({ text: warnings.map(localize).join(' '), stays: true });
     openNext(`/datasets/${datasetId}${forSale ? '/sell' : ''}`);
   };
   return (

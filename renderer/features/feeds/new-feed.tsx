@@ -46,11 +46,11 @@ import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, SettingFields } from './feed-settings.tsx';
-import { hoursIn } from './hours-draft.ts';
+import { parseHoursDraft } from './hours-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { SourceProblems } from './source-problems.tsx';
-import { TemplateMatches, useLeavingFact, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
+import { TemplateMatches, useSentSeriesFact, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
@@ -185,7 +185,7 @@ function Rhythm({ draft, change }: Editing) {
           <PeriodField
             value={periodSeconds}
             onChange={(seconds) => change({ periodSeconds: seconds })}
-            help={periodSeconds === 86_400 ? ofListings('zone', { zone: hoursIn(draft.hours)?.zone ?? localZone() }) : undefined}
+            help={periodSeconds === 86_400 ? ofListings('zone', { zone: parseHoursDraft(draft.hours)?.zone ?? localZone() }) : undefined}
           />
         )}
         <Select
@@ -251,7 +251,8 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const choice = plannedChoice(draft, language);
   const { advice, plan, error, planned } = planning;
   const { description, terms, columns } = draft;
-  const incomplete = hoursIn(draft.hours) === undefined ? 'plan.unclearHours' : draft.template ? 'template.incomplete' : 'plan.incomplete';
+  const incomplete =
+    parseHoursDraft(draft.hours) === undefined ? 'plan.unclearHours' : draft.template ? 'template.incomplete' : 'plan.incomplete';
   const missing =
     choice === null ? incomplete : weiOf(draft.price, language) === null ? 'plan.noPrice' : terms?.trim() === '' ? 'plan.noTerms' : null;
   const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
@@ -275,7 +276,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
         <TaskProgress task={adding} />
         {error === null && <Text tone="quiet">{t(missing ?? consequence, { deposits })}</Text>}
         <Row justify="end" wrap>
-          {ranged.some((column, place) => column !== columns[place]) && (
+          {ranged.some((column, index) => column !== columns[index]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
           )}
           <Button
@@ -317,11 +318,11 @@ function Remedies({ plan, draft, change }: Editing & { readonly plan: FeedPlanVi
 function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly every: NonNullable<FeedPlanView['suggestedEvery']> }) {
   const t = useTexts('feeds');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <Notice kind="warning">
       <Stack gap={2}>
-        <p>{inWords(every.why)}</p>
+        <p>{localize(every.why)}</p>
         <Row>
           <Button size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
             {t('plan.every', { every: localDuration(every.ms, language) })}
@@ -336,16 +337,16 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
  * For a feed with a template, returns summary rows that say which data is sent, to whom, and for how much.
  * The owner needs them, because the template's settings do not appear in the form.
  */
-function useLeaving({ template, matches, columns, admits, needsApproval, price }: FeedDraft): KeyValue[] {
+function useTemplateSummary({ template, matches, columns, admits, needsApproval, price }: FeedDraft): KeyValue[] {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const wei = weiOf(price, useLanguage());
   const priceOf = usePeriodPrice();
   const factsOf = useTemplateFacts();
-  const leaving = useLeavingFact();
+  const sentSeriesFact = useSentSeriesFact();
   if (template === null) return [{ label: t('template.leaves'), value: t('plan.sent', { count: columns.length }) }];
   return [
-    leaving({ template, matches }),
+    sentSeriesFact({ template, matches }),
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
     ...(wei === null ? [] : [{ label: ofListings('price'), value: priceOf(wei, template.cadence) }]),
     ...factsOf(template),
@@ -356,9 +357,9 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
   const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings, notes } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const facts = useFacts();
-  const leaving = useLeaving(draft);
+  const summary = useTemplateSummary(draft);
   const consentFacts = useConsentFacts(t('plan.stop'));
   const time = roughDuration(Math.max(1, proofSeconds), language);
   return (
@@ -366,11 +367,11 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
       <PeriodStrip periods={periods.map(shownPeriod)} />
       <KeyValueList
         items={[
-          ...leaving,
+          ...summary,
           ...consentFacts,
           facts.promises(conditions),
           ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
-          { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
+          { label: t('plan.public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}
       />
       {notes.length > 0 && (

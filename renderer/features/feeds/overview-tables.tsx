@@ -53,7 +53,8 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
 export function SourceTable({ sources, search }: { readonly sources: readonly SourceView[]; readonly search: string }) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
-  const placeOf = ({ kind, address }: SourceView) => (kind === 'folder' ? t('source.folder') : address.replace(/^[\w.]+:\/\//, ''));
+  const describeLocation = ({ kind, address }: SourceView) =>
+    kind === 'folder' ? t('source.folder') : address.replace(/^[\w.]+:\/\//, '');
   return (
     <Table
       title={t('sources')}
@@ -61,7 +62,7 @@ export function SourceTable({ sources, search }: { readonly sources: readonly So
       routeOf={({ name }) => sourceRoute(name)}
       empty={sources.length === 0 ? t('sources.empty') : ofListings('noMatch')}
       columns={[
-        { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{placeOf(source)}</TitleCell> },
+        { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{describeLocation(source)}</TitleCell> },
         { id: 'series', header: t('series'), width: '7rem', secondary: true, cell: ({ series }) => <Count value={series} /> },
         {
           id: 'last',

@@ -134,11 +134,11 @@ function Readings({ source }: { readonly source: SourceView }) {
       series.map(({ id }) => id),
       source.kind,
     );
-    return series.map(({ id, kind, unit }, place) => ({
+    return series.map(({ id, kind, unit }, index) => ({
       series: id,
       kind,
       unit,
-      title: titles[place] as string,
+      title: titles[index] as string,
       low: '',
       high: '',
     }));
@@ -177,11 +177,11 @@ function Configuration({ source, token }: { readonly source: SourceView; readonl
 
 function Facts({ source, onRepair }: { readonly source: SourceView; readonly onRepair: (repair: Repair) => void }) {
   const ofRepairs = useTexts('repairs');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const t = useTexts('feeds');
   const language = useLanguage();
   const { kind, address, series, readings, lastMs, bytes, keepBytes, keepDays } = source;
-  const facts = source.facts.map((fact) => <p key={inWords(fact)}>{inWords(fact)}</p>);
+  const facts = source.facts.map((fact) => <p key={localize(fact)}>{localize(fact)}</p>);
   const forbid = (
     <Button size="small" onPress={() => onRepair({ kind: 'noRebirth' })}>
       {ofRepairs('noRebirth')}

@@ -81,7 +81,7 @@ export function RuleList({ source: { rules }, onRepair }: ListProps) {
 
 export function GapList({ gaps }: Pick<SourceView, 'gaps'>) {
   const t = useTexts('repairs');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const language = useLanguage();
   if (gaps.length === 0) return null;
   return (
@@ -93,7 +93,7 @@ export function GapList({ gaps }: Pick<SourceView, 'gaps'>) {
               <Time ms={fromMs} />
               {series !== null && <Text>{series}</Text>}
               <Text size="small" tone="quiet">
-                {count > 1 ? `${formatCount(count, language)} × ${inWords(why)}` : inWords(why)}
+                {count > 1 ? `${formatCount(count, language)} × ${localize(why)}` : localize(why)}
               </Text>
             </div>
             <span>{localDuration(Math.ceil((toMs - fromMs) / 1000) * 1000, language)}</span>

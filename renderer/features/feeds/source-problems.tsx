@@ -22,7 +22,7 @@ export const isStarting = ({ series, health, obstacle }: SourceView) => series =
 
 export function SourceProblems({ source }: { readonly source: SourceView }) {
   const t = useTexts('repairs');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const language = useLanguage();
   const [repair, setRepair] = useState<Repair | null>(null);
   // Sort by a key that ignores the changing counts and times, so no button moves under the pointer.
@@ -30,11 +30,11 @@ export function SourceProblems({ source }: { readonly source: SourceView }) {
   const byReason = (isOpen: boolean) => [
     ...Map.groupBy(
       sorted.filter((problem) => problem.isOpen === isOpen),
-      ({ why }) => inWords(why),
+      ({ why }) => localize(why),
     ),
   ];
   const earlier = byReason(false);
-  const withoutExample = source.setAside.filter(({ reason }) => !sorted.some(({ why }) => inWords(reason).startsWith(inWords(why))));
+  const withoutExample = source.setAside.filter(({ reason }) => !sorted.some(({ why }) => localize(reason).startsWith(localize(why))));
   return (
     <>
       {!isStarting(source) && <HealthNotice health={source.health} error={failureOf(source)} />}
@@ -53,7 +53,7 @@ export function SourceProblems({ source }: { readonly source: SourceView }) {
               </div>
             ))}
             {withoutExample.map(({ reason, count }) => (
-              <p key={inWords(reason)}>{`${formatCount(count, language)} × ${inWords(reason)}`}</p>
+              <p key={localize(reason)}>{`${formatCount(count, language)} × ${localize(reason)}`}</p>
             ))}
           </Stack>
         </Disclosure>
@@ -74,7 +74,7 @@ interface ProblemsProps {
 /** Pages through the problems that have the same reason, one at a time, because a single cause often affects many series. */
 function Problems({ source, problems, onRepair }: ProblemsProps) {
   const t = useTexts('repairs');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const language = useLanguage();
   const [chosen, setChosen] = useState(0);
   const offset = Math.min(chosen, problems.length - 1);
@@ -84,7 +84,7 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
   const isFile = problem.code === 'same-stretch';
   return (
     <div className={styles.problem}>
-      {step !== null && (isOpen || action === null) && <p>{inWords(step)}</p>}
+      {step !== null && (isOpen || action === null) && <p>{localize(step)}</p>}
       <div>
         {series !== null && <Text strong>{series}</Text>}
         <Text size="small">
@@ -117,7 +117,7 @@ function Problems({ source, problems, onRepair }: ProblemsProps) {
           </Button>
         )}
       </Row>
-      <Pager label={t('pages', { why: inWords(problem.why) })} offset={offset} limit={1} total={problems.length} onOffset={setChosen} />
+      <Pager label={t('pages', { why: localize(problem.why) })} offset={offset} limit={1} total={problems.length} onOffset={setChosen} />
     </div>
   );
 }

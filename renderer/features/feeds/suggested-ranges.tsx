@@ -7,7 +7,7 @@ import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice, toastError } from '../../ui/index.ts';
 import { ChangeConditions } from './change-conditions.tsx';
-import { numberColumns, trialOf } from './conditions-draft.ts';
+import { buildPlanRequest, numberColumns } from './conditions-draft.ts';
 
 /** The notice disappears when the feed is this old, because the owner may not want ranges. */
 const YOUNG_MS = 7 * 86_400_000;
@@ -19,7 +19,7 @@ export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
   // Suggest nothing for a sealed feed. Only its partners may know its values, but ranges are public.
   const lacksRanges = !feed.sealed && feed.template === null && promise.between.length === 0 && numberColumns(feed).length > 0;
   const isDue = state === 'running' && lacksRanges && recent.some(({ rows }) => rows > 0) && Date.now() < cadence.firstMs + YOUNG_MS;
-  const suggest = () => planning.run(trialOf(feed, { ...promise, coverage: null, maxGapSeconds: null })).catch(toastError);
+  const suggest = () => planning.run(buildPlanRequest(feed, { ...promise, coverage: null, maxGapSeconds: null })).catch(toastError);
   const action = (
     <Button size="small" busy={planning.running} onPress={() => void suggest()}>
       {t('plan.suggest')}

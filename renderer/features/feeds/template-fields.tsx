@@ -74,9 +74,9 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
     { everyMs: SERIES_REFRESH_MS, keepPrevious: true },
   );
   const unused = result.data?.items.filter(({ name }) => !matches.some((match) => match?.series?.name === name)) ?? [];
-  const open = columns.filter((_, place) => matches[place] === undefined);
+  const open = columns.filter((_, index) => matches[index] === undefined);
   const suggested = suggestedSeries(open, unused);
-  const suggest = () => onChange(columns.map((column, place) => matches[place] ?? matchOf(suggested[open.indexOf(column)])));
+  const suggest = () => onChange(columns.map((column, index) => matches[index] ?? matchOf(suggested[open.indexOf(column)])));
   return (
     <Query result={result}>
       {({ items, total }) => (
@@ -85,13 +85,13 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
           {total > SERIES_LISTED && <Text tone="quiet">{t('template.more', { shown: SERIES_LISTED })}</Text>}
           {search === '' && total === 0 && <Text tone="quiet">{t('chart.none')}</Text>}
           <Fields>
-            {columns.map((column, place) => (
+            {columns.map((column, index) => (
               <MatchField
                 key={column.title}
                 column={column}
                 listed={items}
-                match={matches[place]}
-                onChange={(match) => onChange(columns.map((_, each) => (each === place ? match : matches[each])))}
+                match={matches[index]}
+                onChange={(match) => onChange(columns.map((_, each) => (each === index ? match : matches[each])))}
               />
             ))}
           </Fields>
@@ -111,12 +111,12 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
 type Matching = Pick<MatchesProps, 'template' | 'matches'>;
 
 /** Returns a function that builds the summary row which lists each series that is sent, with the column that it fills. */
-export function useLeavingFact(): (matching: Matching) => KeyValue {
+export function useSentSeriesFact(): (matching: Matching) => KeyValue {
   const t = useTexts('feeds');
   return ({ template, matches }) => ({
     label: t('template.leaves'),
-    value: template.columns.map((column, place) => {
-      const series = matches[place]?.series;
+    value: template.columns.map((column, index) => {
+      const series = matches[index]?.series;
       return series && <div key={column.title}>{t('template.as', { series: series.name, column: columnName(column) })}</div>;
     }),
   });
@@ -124,8 +124,8 @@ export function useLeavingFact(): (matching: Matching) => KeyValue {
 
 /** Shows an example of each unit conversion. Use it in forms that do not show the dry run of `feed.plan`. */
 export function Conversions({ template, matches }: Matching) {
-  const examples = template.columns.flatMap((column, place) => {
-    const match = matches[place];
+  const examples = template.columns.flatMap((column, index) => {
+    const match = matches[index];
     const found = match?.series && matchSeries(column, match.series, match);
     return found?.fit === 'converts' ? conversionExample(column, found.conversion, match?.series?.last) : [];
   });
@@ -151,7 +151,7 @@ interface MatchProps {
 function MatchField({ column, listed, match, onChange }: MatchProps) {
   const t = useTexts('feeds');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const last = (series: SourceSeriesView) => t('series.last', { value: lastValueText(series, language) });
   const series = match?.series;
   const offered = !series || listed.some(({ name }) => name === series.name) ? listed : [series, ...listed];
@@ -167,7 +167,7 @@ function MatchField({ column, listed, match, onChange }: MatchProps) {
           ...offered.map((each) => ({ id: each.name, label: each.name, detail: last(each) })),
         ]}
         help={series ? last(series) : column.optional && t('template.optional')}
-        problem={found?.fit === 'differs' ? inWords(found.why) : null}
+        problem={found?.fit === 'differs' ? localize(found.why) : null}
       />
       {series && <UnitAnswers column={column} series={series} answers={match} onChange={(answers) => onChange({ ...answers, series })} />}
     </Stack>
@@ -184,7 +184,7 @@ interface AnswersProps {
 /** Asks the owner for what the source does not state: the series' unit, and whether a temperature is a difference or an absolute value. */
 function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange }: AnswersProps) {
   const t = useTexts('feeds');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [isTyping, setTyping] = useState(false);
   const isConfirmed = unit === column.unit && !isTyping;
   const confirm = (isTicked: boolean) => {
@@ -200,7 +200,7 @@ function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange
       {seriesFit(column, series) === 'unsure' && (
         <>
           <Checkbox isSelected={isConfirmed} onChange={confirm} help={t('template.unit')}>
-            {inWords(unitStatement(column, series.name))}
+            {localize(unitStatement(column, series.name))}
           </Checkbox>
           {!isConfirmed && column.unit !== '' && (
             <TextField
@@ -219,7 +219,7 @@ function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange
           value={isDifference === undefined ? null : isDifference ? 'yes' : 'no'}
           onChange={(id) => onChange({ unit, isDifference: id === 'yes' })}
           options={['no', 'yes'].map((id) => ({ id, label: t(`template.difference.${id}`) }))}
-          help={inWords(differenceQuestion(series.name))}
+          help={localize(differenceQuestion(series.name))}
         />
       )}
     </>

@@ -11,7 +11,7 @@ import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields, useProblem } from '../listings/fields.tsx';
-import { type HoursDraft, hoursDraftOf, hoursIn } from './hours-draft.ts';
+import { type HoursDraft, hoursDraftOf, parseHoursDraft } from './hours-draft.ts';
 
 const readers = { shifts: readShifts, daysOff: readDaysOff, zone: readZone };
 
@@ -43,9 +43,9 @@ export function ChangeHours({ feed, onClose }: { readonly feed: FeedView; readon
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [draft, setDraft] = useState(() => hoursDraftOf(feed.cadence.hours, language));
-  const hours = hoursIn(draft);
+  const hours = parseHoursDraft(draft);
   const isChanged = hours !== undefined && JSON.stringify(hours) !== JSON.stringify(feed.cadence.hours);
   const save = () => call('feed.change', { name: feed.name, hours });
   return (
@@ -53,7 +53,7 @@ export function ChangeHours({ feed, onClose }: { readonly feed: FeedView; readon
       <Text tone="quiet">{t('hours.lead')}</Text>
       <HoursFields value={draft} onChange={setDraft} />
       <Text tone="quiet">
-        {t('hours.change.text')} {inWords(readersOfHours(feed.admits))}
+        {t('hours.change.text')} {localize(readersOfHours(feed.admits))}
       </Text>
     </DecisionDialog>
   );

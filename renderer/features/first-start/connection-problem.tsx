@@ -10,7 +10,7 @@ import { Button, ErrorPanel, Notice, Row, Stack, Text } from '../../ui/index.ts'
 
 export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { readonly problem: ConnectionProblemView }) {
   const t = useTexts('first-start');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const copy = useAction('app.copy');
   const isCopied = copy.value !== undefined;
   return (
@@ -18,15 +18,15 @@ export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { 
       <Notice kind="warning" title={t(`test.${cause}`)}>
         <Stack gap={2}>
           <Text>
-            {inWords(why)} {t('test.unsent')}
+            {localize(why)} {t('test.unsent')}
           </Text>
-          <Text>{inWords(remedy)}</Text>
+          <Text>{localize(remedy)}</Text>
           {forIt !== null && (
             <>
               <Text strong>{t('test.it')}</Text>
-              <Text>{inWords(forIt)}</Text>
+              <Text>{localize(forIt)}</Text>
               <Row>
-                <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: inWords(forIt) })}>
+                <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: localize(forIt) })}>
                   {t(isCopied ? 'test.copied' : 'test.copy')}
                 </Button>
               </Row>

@@ -111,7 +111,7 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
               </Stack>
             </Card>
             {opened !== undefined && 'readers' in opened && <InvitedSeal share={opened} />}
-            {isOther(invitation, network) && (
+            {hasOtherSigner(invitation, network) && (
               <Notice kind="danger" title={t('join.other-signer')}>
                 {t('join.other-signer.text', { name: invitation?.name ?? network.name })}
               </Notice>
@@ -127,7 +127,7 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
               <Button isDisabled={test.running} onPress={onOther}>
                 {t('join.other')}
               </Button>
-              <Button kind="primary" busy={test.running} isDisabled={isOther(invitation, network)} onPress={() => void accept()}>
+              <Button kind="primary" busy={test.running} isDisabled={hasOtherSigner(invitation, network)} onPress={() => void accept()}>
                 {t(test.running ? 'test.running' : problem === null ? 'join.accept' : 'test.again')}
               </Button>
             </Row>
@@ -188,6 +188,6 @@ function Trust({ trust, concernsShare = false }: { readonly trust: TrustView; re
 }
 
 /** An invitation link names the network file's signer. Returns true if the user opened such a link and the file has a different signer. */
-function isOther(invitation: InvitationView | null, { signer }: { readonly signer: string }): boolean {
+function hasOtherSigner(invitation: InvitationView | null, { signer }: { readonly signer: string }): boolean {
   return invitation !== null && invitation.signer !== signer;
 }

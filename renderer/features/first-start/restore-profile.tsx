@@ -17,26 +17,26 @@ export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   const [from, setFrom] = useState<'backup' | 'phrase'>('backup');
   const [network, setNetwork] = useState<string | null>(null);
   const task = useTask('backup.restore');
-  const words = useTask('profile.restore');
-  if (words.running) return <TaskSteps task={words} title={t('profile.restoring')} expected={restoreSteps} />;
+  const phraseRestore = useTask('profile.restore');
+  if (phraseRestore.running) return <TaskSteps task={phraseRestore} title={t('profile.restoring')} expected={restoreSteps} />;
   if (task.running) return <TaskSteps task={task} title={t('restore.running')} expected={['read', 'verify', 'write']} />;
-  const fromWords = (file: string) => {
+  const restoreFromPhrase = (file: string) => {
     setNetwork(file);
     // The error is in `phraseRestore.error`, which the panel below shows.
-    words.run({ file }).then(onDone, () => undefined);
+    phraseRestore.run({ file }).then(onDone, () => undefined);
   };
   if (network !== null)
     return (
       <Stack gap={4}>
-        <ErrorPanel error={words.error} />
-        {words.error !== null && errorViewOf(words.error).code === 'MEMBER_UNKNOWN' ? (
+        <ErrorPanel error={phraseRestore.error} />
+        {phraseRestore.error !== null && errorViewOf(phraseRestore.error).code === 'MEMBER_UNKNOWN' ? (
           <ProfileForm network={{ file: network }} restore onDone={onDone} />
         ) : (
           <>
             <Notice>{t('profile.enter-phrase')}</Notice>
             <Row justify="end">
               <Button onPress={() => setNetwork(null)}>{t('join.other')}</Button>
-              <Button kind="primary" onPress={() => fromWords(network)}>
+              <Button kind="primary" onPress={() => restoreFromPhrase(network)}>
                 {t('profile.restore')}
               </Button>
             </Row>
@@ -63,7 +63,7 @@ export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
       {from === 'backup' ? (
         <DropZone kind="backup" title={t('restore.drop')} detail={t('restore.drop.text')} onFile={restore} />
       ) : (
-        <NetworkFile onAccept={fromWords} />
+        <NetworkFile onAccept={restoreFromPhrase} />
       )}
       <ErrorPanel error={task.error} />
     </Stack>

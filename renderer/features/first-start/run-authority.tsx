@@ -10,7 +10,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Checkbox, Stack, TaskProgress, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
-import { freePorts, PortFields, portsIn } from '../node/port-fields.tsx';
+import { freePorts, PortFields, parsePorts } from '../node/port-fields.tsx';
 import styles from './first-start.module.css';
 
 export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void }) {
@@ -21,7 +21,7 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
   const [host, setHost] = useState('');
   const [typed, setTyped] = useState(freePorts);
   const [isAuthorityOnly, setAuthorityOnly] = useState(false);
-  const ports = portsIn(isAuthorityOnly ? { ...typed, validatorPort: '' } : typed);
+  const ports = parsePorts(isAuthorityOnly ? { ...typed, validatorPort: '' } : typed);
   const isRunning = node.running || authority.running;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();

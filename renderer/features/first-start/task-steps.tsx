@@ -16,7 +16,7 @@ export interface TaskStepsProps<Name extends ChannelName> {
 export function TaskSteps<Name extends ChannelName>({ task, title, expected }: TaskStepsProps<Name>) {
   const t = useTexts('first-start');
   const stepText = useStepText();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [seen, setSeen] = useState<readonly string[]>([]);
   const running = useRunning(task);
   const step = running.progress?.step;
@@ -29,7 +29,7 @@ export function TaskSteps<Name extends ChannelName>({ task, title, expected }: T
     <Card>
       <Stack gap={5}>
         <ProgressBar label={title} value={running.progress?.fraction ?? null} />
-        {step === 'network-founders' && <Notice>{inWords(running.progress?.detail ?? '')}</Notice>}
+        {step === 'network-founders' && <Notice>{localize(running.progress?.detail ?? '')}</Notice>}
         <ProgressList
           label={title}
           steps={all.map((name, index) => ({

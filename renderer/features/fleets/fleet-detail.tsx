@@ -144,7 +144,7 @@ function FleetMenu({ fleet, exporting, onClose }: FleetProps & { readonly export
 
 function Details({ fleet }: { readonly fleet: FleetView }) {
   const t = useTexts('fleets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const saving = useSaving(fleet);
   return (
     <Stack gap={5}>
@@ -153,7 +153,7 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
       <KeepRunning />
       <TemplateSection fleet={fleet} />
       <Section title={t('onChain')}>
-        <Text>{inWords(fleetOnChain)}</Text>
+        <Text>{localize(fleetOnChain)}</Text>
       </Section>
     </Stack>
   );

@@ -178,15 +178,15 @@ function MachineBadge({ machine: { health, needsAttention, findings, notInTable 
 function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentColumns, conversions }: MachineRow): string[] {
   const t = useTexts('fleets');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const converted = conversions.map(({ title, from }) => t('converted', { title, unit: unitForPeople(from) }));
   return [
     ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
-    ...(health.needsAttention ? [inWords(health.why)] : []),
+    ...(health.needsAttention ? [localize(health.why)] : []),
     ...findings.map(({ kind, count, startMs, why }) =>
-      t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) }),
+      t(`found.${kind}`, { count, time: formatTime(startMs, language), why: localize(why) }),
     ),
-    ...(health.needsAttention ? [] : warnings.slice(0, 1).map(inWords)),
+    ...(health.needsAttention ? [] : warnings.slice(0, 1).map(localize)),
     ...(findings.length === 0 && metTemplate ? [t('met')] : []),
     ...(absentColumns.length === 0 ? [] : [t('absent', { columns: absentColumns.join(', ') })]),
     ...(converted.length === 0 ? [] : [t('conversions', { columns: converted.join(', ') })]),

@@ -17,7 +17,7 @@ import { useFeedChoice } from './feed-choice.tsx';
 
 export function NewFleetDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useTexts('fleets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const openNext = useNextScreen();
   const creating = useTask('fleet.create');
   const [name, setName] = useState('');
@@ -45,7 +45,7 @@ export function NewFleetDialog({ onClose }: { readonly onClose: () => void }) {
   return (
     <DecisionDialog title={t('new')} confirmLabel={destination.confirmLabel} onConfirm={isComplete ? create : null} onClose={onClose}>
       {creating.running && <TaskProgress task={creating} />}
-      <Notice>{inWords(fleetOnChain)}</Notice>
+      <Notice>{localize(fleetOnChain)}</Notice>
       <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('new.help')} autoFocus />
       {feed.fields}
       {destination.fields}

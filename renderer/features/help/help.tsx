@@ -8,12 +8,12 @@ import { useLocation } from 'wouter';
 import { useEvent } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Dialog, ExplainError, Skeleton, toastError } from '../../ui/index.ts';
-import type { HelpPlace, HelpSection } from './pages.ts';
+import type { HelpLocation, HelpSection } from './pages.ts';
 import { searchHelp } from './search.ts';
 import { errorReference, pageForRoute } from './start-pages.ts';
 
 const Reader = lazy(() => import('./reader.tsx'));
-const OpenHelp = createContext<(place?: HelpPlace) => void>(() => undefined);
+const OpenHelp = createContext<(target?: HelpLocation) => void>(() => undefined);
 
 /** Returns a function that opens the help, by default at the page for the current screen. */
 export function useHelp() {
@@ -23,9 +23,10 @@ export function useHelp() {
 export function Help({ children }: { readonly children: ReactNode }) {
   const t = useTexts('help');
   // `count` starts a new reader for each opening, even if the dialog is already open.
-  const [opened, setOpened] = useState<{ readonly place: HelpPlace; readonly count: number } | null>(null);
+  const [opened, setOpened] = useState<{ readonly place: HelpLocation; readonly count: number } | null>(null);
   const [route] = useLocation();
-  const open = (place: HelpPlace = { page: pageForRoute(route) }) => setOpened((before) => ({ place, count: (before?.count ?? 0) + 1 }));
+  const open = (target: HelpLocation = { page: pageForRoute(route) }) =>
+    setOpened((before) => ({ place: target, count: (before?.count ?? 0) + 1 }));
   useEvent('app.help', ({ page }) => open(page === undefined ? undefined : { page }));
   return (
     <OpenHelp value={open}>

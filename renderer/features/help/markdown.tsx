@@ -2,37 +2,43 @@
 import type { MarkedToken, Token } from 'marked';
 import { createElement, Fragment, type ReactNode } from 'react';
 import { Link } from 'react-aria-components';
-import { anchorOf, type HelpPlace, pictureOf, targetOf, tokensOf } from './pages.ts';
+import { anchorOf, type HelpLocation, pictureOf, targetOf, tokensOf } from './pages.ts';
 
-export function Markdown({ page, onFollow }: { readonly page: string; readonly onFollow: (place: HelpPlace) => void }) {
+export function Markdown({ page, onFollow }: { readonly page: string; readonly onFollow: (target: HelpLocation) => void }) {
   const each = <Item,>(items: readonly Item[], show: (item: Item) => ReactNode) => createElement(Fragment, null, ...items.map(show));
-  const all = (tokens: readonly Token[]) => each(tokens as readonly MarkedToken[], one);
+  const renderTokens = (tokens: readonly Token[]) => each(tokens as readonly MarkedToken[], renderToken);
 
-  function one(token: MarkedToken): ReactNode {
+  function renderToken(token: MarkedToken): ReactNode {
     switch (token.type) {
       case 'heading':
         // The dialog's title is an `h2`, so the page's headings start at `h3`.
-        return createElement(`h${Math.min(token.depth + 2, 6)}`, { 'data-anchor': anchorOf(token.text), tabIndex: -1 }, all(token.tokens));
+        return createElement(
+          `h${Math.min(token.depth + 2, 6)}`,
+          { 'data-anchor': anchorOf(token.text), tabIndex: -1 },
+          renderTokens(token.tokens),
+        );
       case 'paragraph':
-        return <p>{all(token.tokens)}</p>;
+        return <p>{renderTokens(token.tokens)}</p>;
       case 'strong':
       case 'em':
       case 'blockquote':
-        return createElement(token.type, null, all(token.tokens));
+        return createElement(token.type, null, renderTokens(token.tokens));
       case 'list':
         return createElement(
           token.ordered ? 'ol' : 'ul',
           token.ordered ? { start: token.start } : null,
-          each(token.items, (item) => <li>{all(item.tokens)}</li>),
+          each(token.items, (item) => <li>{renderTokens(item.tokens)}</li>),
         );
       case 'table':
         return (
           <table>
             <thead>
-              <tr>{each(token.header, (cell) => createElement(cell.text === '' ? 'td' : 'th', null, all(cell.tokens)))}</tr>
+              <tr>{each(token.header, (cell) => createElement(cell.text === '' ? 'td' : 'th', null, renderTokens(cell.tokens)))}</tr>
             </thead>
             <tbody>
-              {each(token.rows, (row) => createElement('tr', null, ...row.map((cell) => createElement('td', null, all(cell.tokens)))))}
+              {each(token.rows, (row) =>
+                createElement('tr', null, ...row.map((cell) => createElement('td', null, renderTokens(cell.tokens)))),
+              )}
             </tbody>
           </table>
         );
@@ -42,17 +48,21 @@ export function Markdown({ page, onFollow }: { readonly page: string; readonly o
         return <code>{token.text}</code>;
       case 'link': {
         const target = targetOf(page, token.href);
-        return target === undefined ? all(token.tokens) : <Link onPress={() => onFollow(target)}>{all(token.tokens)}</Link>;
+        return target === undefined ? (
+          renderTokens(token.tokens)
+        ) : (
+          <Link onPress={() => onFollow(target)}>{renderTokens(token.tokens)}</Link>
+        );
       }
       case 'image':
         return <img src={pictureOf(page, token.href)} alt={token.text} />;
       case 'text':
-        return token.tokens === undefined ? token.text : all(token.tokens);
+        return token.tokens === undefined ? token.text : renderTokens(token.tokens);
       case 'escape':
         return token.text;
       default:
         return token.raw;
     }
   }
-  return all(tokensOf(page));
+  return renderTokens(tokensOf(page));
 }

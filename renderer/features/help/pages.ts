@@ -3,7 +3,7 @@ import { lexer, type Token } from 'marked';
 import { errorReference } from './start-pages.ts';
 
 /** A location in the help: a page, and optionally one of its headings. */
-export interface HelpPlace {
+export interface HelpLocation {
   readonly page: string;
   readonly anchor?: string;
 }
@@ -17,8 +17,10 @@ const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.png',
 
 /** The pages in one folder of docs, in the order in which docs/README.md links to them. The error reference counts as part of the manual. */
 export function pagesIn(folder: 'manual' | 'operate'): string[] {
-  const place = (page: string) => sources.get('docs/README.md')?.indexOf(`(${page.slice('docs/'.length)})`) ?? 0;
-  const pages = [...sources.keys()].filter((page) => page.startsWith(`docs/${folder}/`)).sort((left, right) => place(left) - place(right));
+  const position = (page: string) => sources.get('docs/README.md')?.indexOf(`(${page.slice('docs/'.length)})`) ?? 0;
+  const pages = [...sources.keys()]
+    .filter((page) => page.startsWith(`docs/${folder}/`))
+    .sort((left, right) => position(left) - position(right));
   return folder === 'manual' ? [...pages, errorReference] : pages;
 }
 
@@ -34,13 +36,13 @@ export function anchorOf(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-function resolve(page: string, href: string): HelpPlace {
+function resolve(page: string, href: string): HelpLocation {
   const { pathname, hash } = new URL(href, `file:///${page}`);
   return { page: pathname.slice(1), ...(hash !== '' && { anchor: hash.slice(1) }) };
 }
 
 /** Returns where a link on `page` leads, or undefined if it leads to something that is not bundled, such as a web site. */
-export function targetOf(page: string, href: string): HelpPlace | undefined {
+export function targetOf(page: string, href: string): HelpLocation | undefined {
   if (URL.canParse(href)) return undefined;
   const target = resolve(page, href);
   return sources.has(target.page) ? target : undefined;
@@ -51,7 +53,7 @@ export function pictureOf(page: string, href: string): string | undefined {
   return pictures.get(resolve(page, href).page);
 }
 
-export interface HelpSection extends HelpPlace {
+export interface HelpSection extends HelpLocation {
   /** Null for the start of a page. */
   readonly heading: string | null;
   readonly text: string;

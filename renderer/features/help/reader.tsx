@@ -6,28 +6,28 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, SearchField } from '../../ui/index.ts';
 import styles from './help.module.css';
 import { Markdown } from './markdown.tsx';
-import { type HelpPlace, pagesIn } from './pages.ts';
+import { type HelpLocation, pagesIn } from './pages.ts';
 import { SearchResults } from './search-results.tsx';
 
-export default function Reader({ start }: { readonly start: HelpPlace }) {
+export default function Reader({ start }: { readonly start: HelpLocation }) {
   const t = useTexts('help');
   const language = useLanguage();
-  const [visited, setVisited] = useState<readonly HelpPlace[]>([]);
-  const place = visited.at(-1) ?? start;
+  const [visited, setVisited] = useState<readonly HelpLocation[]>([]);
+  const current = visited.at(-1) ?? start;
   const [query, setQuery] = useState('');
   const search = query.trim();
-  const show = (history: readonly HelpPlace[]) => {
+  const show = (history: readonly HelpLocation[]) => {
     setQuery('');
     setVisited(history);
   };
-  const follow = (next: HelpPlace) => show([...visited, next]);
+  const follow = (next: HelpLocation) => show([...visited, next]);
   const article = useRef<HTMLElement>(null);
   useEffect(() => {
     const headings = [...(article.current?.querySelectorAll<HTMLElement>('[data-anchor]') ?? [])];
-    const heading = headings.find(({ dataset }) => dataset.anchor === place.anchor) ?? headings[0];
+    const heading = headings.find(({ dataset }) => dataset.anchor === current.anchor) ?? headings[0];
     heading?.focus({ preventScroll: true });
     heading?.scrollIntoView();
-  }, [place]);
+  }, [current]);
   return (
     <div className={styles.reader}>
       <div className={styles.main}>
@@ -43,7 +43,7 @@ export default function Reader({ start }: { readonly start: HelpPlace }) {
         {search !== '' && <SearchResults search={search} onFollow={follow} />}
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a page that has no links. */}
         <article ref={article} lang="en" tabIndex={0} hidden={search !== ''} className={styles.page}>
-          <Markdown key={place.page} page={place.page} onFollow={follow} />
+          <Markdown key={current.page} page={current.page} onFollow={follow} />
         </article>
       </div>
       <nav aria-label={t('pages')} className={styles.pages}>
@@ -51,7 +51,7 @@ export default function Reader({ start }: { readonly start: HelpPlace }) {
           <div key={folder}>
             <h3 className={styles.folder}>{t(`folder.${folder}`)}</h3>
             {pagesIn(folder).map((page) => (
-              <Link key={page} onPress={() => follow({ page })} {...(page === place.page && { 'aria-current': 'page' })}>
+              <Link key={page} onPress={() => follow({ page })} {...(page === current.page && { 'aria-current': 'page' })}>
                 {t(page)}
               </Link>
             ))}

@@ -3,12 +3,12 @@ import { useMemo } from 'react';
 import { Link } from 'react-aria-components';
 import { useTexts } from '../../app/texts.ts';
 import styles from './help.module.css';
-import { type HelpPlace, sections } from './pages.ts';
+import { type HelpLocation, sections } from './pages.ts';
 import { searchHelp } from './search.ts';
 
 const SHOWN_MAX = 50;
 
-export function SearchResults({ search, onFollow }: { readonly search: string; readonly onFollow: (place: HelpPlace) => void }) {
+export function SearchResults({ search, onFollow }: { readonly search: string; readonly onFollow: (place: HelpLocation) => void }) {
   const t = useTexts('help');
   const all = useMemo(sections, []);
   const found = searchHelp(all, search, t, true).slice(0, SHOWN_MAX);

@@ -43,9 +43,9 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
       }
     >
       <ol className={styles.steps}>
-        {steps.map((step, place) => (
+        {steps.map((step, index) => (
           <li key={step.id} className={styles.step} data-done={step.isDone} aria-current={step === next && 'step'}>
-            <span className={styles.mark}>{step.isDone ? <Check /> : place + 1}</span>
+            <span className={styles.mark}>{step.isDone ? <Check /> : index + 1}</span>
             <div className={styles.words}>
               {step.isDone && <VisuallyHidden>{t('first.done')}</VisuallyHidden>}
               <Text strong={step === next}>{t(textOf(trade, step), { name: step.by.name })}</Text>

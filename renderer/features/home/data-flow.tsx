@@ -96,7 +96,7 @@ function Fleet({ fleet }: { readonly fleet: FleetSummaryView }) {
 function Entry({ about, name, health }: HealthEntryView) {
   const { why, remedy } = useHealthReason(health);
   const t = useTexts('home');
-  const words = useLocalizedText();
+  const translate = useLocalizedText();
   const isWorking = health.state === 'working';
   return (
     <li className={styles.item}>
@@ -111,8 +111,8 @@ function Entry({ about, name, health }: HealthEntryView) {
             </span>
           )}
         </Row>
-        {!isWorking && <span>{words(why)}</span>}
-        {remedy !== null && <span className={styles.sentence}>{words(remedy)}</span>}
+        {!isWorking && <span>{translate(why)}</span>}
+        {remedy !== null && <span className={styles.sentence}>{translate(remedy)}</span>}
       </div>
       {about.kind !== 'source' && <FlowChart subject={{ kind: about.kind, id: about.id }} />}
       <LinkButton to={routeOf(about)}>{t('go.show')}</LinkButton>

@@ -37,23 +37,23 @@ export interface FirstTrade {
 
 /** Returns the checklist for `profile`. */
 export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
-  const cast = [profile, ...world.app.profiles].filter(
+  const sampleProfiles = [profile, ...world.app.profiles].filter(
     ({ networkId, networkName }) => networkId !== null && networkId === profile.networkId && networkName === sampleNetworkName,
   );
-  const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
-  const isSample = playing('owner') !== playing('consumer');
+  const profileWithRole = (role: RoleName) => sampleProfiles.find(({ roles }) => roles.includes(role)) ?? profile;
+  const isSample = profileWithRole('owner') !== profileWithRole('consumer');
   const buysFirst = !profile.roles.includes('owner') || (world.mine.all > 0 && world.datasets.total === 0);
   const states = stepStates(world, isSample);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
     const isPaid = world.paidOfferId !== null;
-    const by = playing(['ask', 'buy', 'see'].includes(id) ? 'consumer' : 'owner');
+    const by = profileWithRole(['ask', 'buy', 'see'].includes(id) ? 'consumer' : 'owner');
     return { id, isDone: id === 'see' ? isPaid && isDone : isPaid || isDone, to, by };
   });
   // While the membership is still loading, do not show "join" as the next step.
   const next = steps.find(({ id, isDone }) => !isDone && (id !== 'join' || world.identity !== null));
   const outcome: FirstTrade['result'] = buysFirst
-    ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }
+    ? { id: 'received', to: `/received/${world.paidOfferId}`, by: profileWithRole('consumer') }
     : { id: 'earnings', to: '/earnings', by: profile };
   return {
     isSample,

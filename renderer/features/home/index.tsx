@@ -34,7 +34,7 @@ import {
   usePriceText,
 } from '../../ui/index.ts';
 import { activityEntries } from '../activity/activity-entries.ts';
-import { useEventWords } from '../activity/coins.tsx';
+import { useEventDescription } from '../activity/coins.tsx';
 import { useEventTitle } from '../activity/event-title.ts';
 import { FaultyAuthorities } from '../authorities/trust.tsx';
 import { CeremonyCall } from '../ceremony/contribute.tsx';
@@ -124,7 +124,7 @@ export default function Home() {
         <div className={styles.side}>
           <QueueCard />
           <Running />
-          <Happened />
+          <RecentActivity />
           {trade?.next !== undefined && !isNew && (
             <Card title={t('market')} actions={<Button onPress={() => setWantsToTrade(true)}>{t('market.go')}</Button>}>
               <Text tone="quiet">{t('market.text')}</Text>
@@ -150,7 +150,7 @@ function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingIte
   }
   return (
     <ul className={styles.list}>
-      {items.map(({ id, kind, subject, text, price, dueAt, to }, place) => {
+      {items.map(({ id, kind, subject, text, price, dueAt, to }, index) => {
         const Icon = icons[kind];
         return (
           <li key={id} className={styles.item}>
@@ -166,7 +166,7 @@ function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingIte
                 {t('due')} <Due seconds={dueAt} />
               </span>
             )}
-            <LinkButton to={to} kind={leads && place === 0 ? 'primary' : 'secondary'}>
+            <LinkButton to={to} kind={leads && index === 0 ? 'primary' : 'secondary'}>
               {t(isMine ? `go.${kind}` : 'go.show')}
             </LinkButton>
           </li>
@@ -193,10 +193,10 @@ function Running() {
   );
 }
 
-function Happened() {
+function RecentActivity() {
   const t = useTexts('home');
   const titleOf = useEventTitle();
-  const eventWords = useEventWords();
+  const describeEvent = useEventDescription();
   const activity = useCall('activity.list', { limit: 30 });
   const entries = activityEntries(activity.data?.items ?? []).slice(0, 5);
   if (activity.data?.total === 0) return null;
@@ -213,7 +213,7 @@ function Happened() {
             id: entry.key,
             title: titleOf(entry),
             at: entry.newest.atSeconds,
-            detail: eventWords(entry.newest)
+            detail: describeEvent(entry.newest)
               .filter((part) => part !== '')
               .join(' · '),
           }))}

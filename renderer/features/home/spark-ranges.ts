@@ -14,13 +14,13 @@ export function sparkRanges({ at, least, greatest }: Pick<ViewerTrace, 'at' | 'l
   const first = Math.floor((at[0] ?? 0) / step);
   let last: Range = null;
   for (const [point, time] of at.entries()) {
-    const place = Math.floor(time / step) - first;
-    while (ranges.length < place) ranges.push(last);
+    const index = Math.floor(time / step) - first;
+    while (ranges.length < index) ranges.push(last);
     const low = least[point] ?? null;
     const high = greatest[point] ?? null;
     last = low === null || high === null ? null : [low, high];
-    const known = ranges[place];
-    ranges[place] = known && last ? [Math.min(known[0], last[0]), Math.max(known[1], last[1])] : (known ?? last);
+    const known = ranges[index];
+    ranges[index] = known && last ? [Math.min(known[0], last[0]), Math.max(known[1], last[1])] : (known ?? last);
   }
   return ranges;
 }

@@ -20,7 +20,7 @@ interface BuyersProps {
 export function Buyers({ buyers, admits, newest = 0, onDecide }: BuyersProps) {
   const t = useTexts('listings');
   const language = useLanguage();
-  const words = useLocalizedText();
+  const translate = useLocalizedText();
   const deciding = useMutation({ mutationFn: onDecide });
   const decision = (buyer: string, approved: boolean) => (
     <Button size="small" isDisabled={deciding.isPending} onPress={() => deciding.mutate({ buyer, approved })}>
@@ -52,7 +52,7 @@ export function Buyers({ buyers, admits, newest = 0, onDecide }: BuyersProps) {
           </li>
         ))}
       </ul>
-      {admits !== undefined && buyers.some(({ state }) => state === 'refused') && <Notice>{words(refusalEffect(admits))}</Notice>}
+      {admits !== undefined && buyers.some(({ state }) => state === 'refused') && <Notice>{translate(refusalEffect(admits))}</Notice>}
     </Stack>
   );
 }

@@ -32,8 +32,8 @@ export function CoverageTable({ columns = [] }: { readonly columns: readonly Col
             </tr>
           </thead>
           <tbody>
-            {columns.map((column, place) => (
-              <CoverageRow key={column.title} title={place === 0 ? t('rows') : column.title} column={column} />
+            {columns.map((column, index) => (
+              <CoverageRow key={column.title} title={index === 0 ? t('rows') : column.title} column={column} />
             ))}
           </tbody>
         </table>

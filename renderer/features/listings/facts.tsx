@@ -6,7 +6,7 @@
 import { shiftsText } from '../../../core/dataset/typed/hours.ts';
 import type { WorkingHours } from '../../../core/dataset/working-hours.ts';
 import type { CadenceView, PricedView } from '../../../core/operations/listings.ts';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
@@ -31,10 +31,10 @@ export function usePriceText(): (price: string, cadence?: Pick<CadenceView, 'per
 }
 
 /** Returns a function that gives the clauses of conditions. It omits keywords, because a proof says nothing about them. */
-export function useClauses(): (words: RequirementWordsView) => string[] {
+export function useClauses(): (conditions: RequirementDescriptionView) => string[] {
   const t = useTexts('open-requests');
   const language = useLanguage();
-  return (words) => [...requirementSentence({ ...words, keywords: [] }, (key, values) => t(key, values ?? {}), language)];
+  return (conditions) => [...requirementSentence({ ...conditions, keywords: [] }, (key, values) => t(key, values ?? {}), language)];
 }
 
 export function Lines({ lines }: { readonly lines: readonly string[] }) {
@@ -69,7 +69,7 @@ export function useFacts() {
       : [{ label: t('hours.daysOff'), value: daysOff.map(({ from, to }) => days.formatRange(new Date(from), new Date(to))).join('; ') }]),
   ];
   return {
-    promises: (conditions: RequirementWordsView): KeyValue => ({
+    promises: (conditions: RequirementDescriptionView): KeyValue => ({
       label: t('promises'),
       value: <ConditionRows words={{ ...conditions, keywords: [], named: false }} />,
     }),

@@ -47,7 +47,7 @@ export function HealthNotice({ health, error }: { readonly health: HealthView; r
   const t = useTexts('listings');
   const ofStates = useTexts('states');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { sinceMs } = health;
   const { why, remedy } = useHealthReason(health);
   const panel = <ErrorPanel error={error} compact />;
@@ -58,12 +58,12 @@ export function HealthNotice({ health, error }: { readonly health: HealthView; r
   const tone = toneOf(health);
   return (
     <Stack gap={2}>
-      {error !== null && inWords(why).includes(inWords(error.what)) ? (
+      {error !== null && localize(why).includes(localize(error.what)) ? (
         <Text strong>{title}</Text>
       ) : (
         <Notice kind={tone === 'neutral' ? 'info' : tone} title={title}>
-          <p>{inWords(why)}</p>
-          {remedy !== null && <p>{inWords(remedy)}</p>}
+          <p>{localize(why)}</p>
+          {remedy !== null && <p>{localize(remedy)}</p>}
         </Notice>
       )}
       {panel}

@@ -44,9 +44,9 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
   const [isAgreed, setAgreed] = useState(entry.terms === null);
   const { priced, title } = entry;
   const paying = { price: priceText(priced.price), owner: ownerText };
-  const place = () => placing.run({ ...acceptedOf(entry), ownerName, pseudonymIndex: Number(pseudonym), waitSeconds: 0 });
+  const placeOrder = () => placing.run({ ...acceptedOf(entry), ownerName, pseudonymIndex: Number(pseudonym), waitSeconds: 0 });
   return (
-    <DecisionDialog title={ofRequests('ask.buy.title')} confirmLabel={t('buy')} onConfirm={isAgreed ? place : null} onClose={onClose}>
+    <DecisionDialog title={ofRequests('ask.buy.title')} confirmLabel={t('buy')} onConfirm={isAgreed ? placeOrder : null} onClose={onClose}>
       {placing.running && <TaskProgress task={placing} />}
       <Text strong>{priced.price === '0' ? t('buy.free', paying) : ofRequests('ask.buy.text', paying)}</Text>
       <Outliers notes={priced.outliers} />
@@ -80,7 +80,7 @@ const hasData = ({ state, reason }: OrderView) => state === 'paid' && reason ===
 export function OrderState({ order }: { readonly order: OrderView }) {
   const t = useTexts('listings');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const cancelling = useTask('order.cancel');
   const { requestId, state, reason, offerId, deadline } = order;
   return (
@@ -88,7 +88,7 @@ export function OrderState({ order }: { readonly order: OrderView }) {
       <div role="status">
         <Notice kind={kinds[state]} title={t(`order.${state}`)}>
           <Stack gap={2}>
-            {reason !== null && <p>{inWords(reason)}</p>}
+            {reason !== null && <p>{localize(reason)}</p>}
             {state === 'waiting' && (
               <>
                 <p>{t('order.until', { time: formatTime(deadline * 1000, language) })}</p>

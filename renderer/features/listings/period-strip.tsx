@@ -59,7 +59,7 @@ export function useRangeText(timeZone?: string): (period: Pick<ShownPeriod, 'sta
 export function PeriodStrip({ periods }: { readonly periods: readonly ShownPeriod[] }) {
   const t = useTexts('listings');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const rangeOf = useRangeText();
   const first = periods[0];
   const last = periods.at(-1);
@@ -69,7 +69,7 @@ export function PeriodStrip({ periods }: { readonly periods: readonly ShownPerio
     return count === 0 ? [] : { state, text: `${t(`period.${state}`)}: ${count}` };
   });
   const hintOf = (period: ShownPeriod) =>
-    [rangeOf(period), t(`period.${period.state}`), ...(period.reason === null ? [] : [inWords(period.reason)])].join('\n');
+    [rangeOf(period), t(`period.${period.state}`), ...(period.reason === null ? [] : [localize(period.reason)])].join('\n');
   return (
     <div role="img" aria-label={t('periods.strip', { states: legend.map(({ text }) => text).join(', ') })} className={styles.strip}>
       <div className={styles.cells}>
@@ -117,7 +117,7 @@ export function PeriodList({ periods, pager, coverageAt }: ListProps) {
     coverage !== null && t('coverage.percent', { percent: percentText(coverage, language) }),
     longestGapMs !== null && t('coverage.longestOf', { time: localDuration(longestGapMs, language) }),
   ];
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const rangeOf = useRangeText();
   if (periods.length === 0) return <Text tone="quiet">{t('periods.none')}</Text>;
   return (
@@ -132,7 +132,7 @@ export function PeriodList({ periods, pager, coverageAt }: ListProps) {
               </Text>
               {period.reason !== null && (
                 <Text size="small" tone="quiet">
-                  {inWords(period.reason)}
+                  {localize(period.reason)}
                 </Text>
               )}
             </div>

@@ -2,7 +2,7 @@
  * The fields in which an owner edits what a dataset's listing promises to buyers.
  * The owner chooses the columns that get conditions, and sets their bounds, such as the least and greatest value.
  */
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import type { RequirementSlot } from '../../../core/proofs/conditions/words.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, Stack, Text, TextField } from '../../ui/index.ts';
@@ -13,7 +13,7 @@ import { useClauses } from './facts.tsx';
 import { Fields, useProblem } from './fields.tsx';
 
 interface PromisesProps {
-  readonly words: RequirementWordsView;
+  readonly words: RequirementDescriptionView;
   /** The indexes of the columns about which the owner promises nothing. */
   readonly leftOut: readonly number[];
   readonly onChange: (leftOut: readonly number[]) => void;
@@ -31,15 +31,15 @@ export function PromiseFields({ words, leftOut, onChange, typed, onType }: Promi
   const clausesOf = useClauses();
   const problemOf = useProblem();
   const isLast = leftOut.length === words.slots.length - 1;
-  const field = (slot: RequirementSlot, place: number, bound: Bound) => {
-    const changed = typed[place]?.[bound];
+  const field = (slot: RequirementSlot, index: number, bound: Bound) => {
+    const changed = typed[index]?.[bound];
     return (
       <TextField
         key={bound}
         label={ofFeeds(boundLabels[bound])}
         value={changed ?? typedBound(slot, bound, mark)}
         maxLength={100}
-        onChange={(value) => onType({ ...typed, [place]: { ...typed[place], [bound]: value } })}
+        onChange={(value) => onType({ ...typed, [index]: { ...typed[index], [bound]: value } })}
         problem={problemOf(readBound(bound, changed ?? '', mark), bound === 'values' ? 'whole' : 'number')}
       />
     );
@@ -49,19 +49,19 @@ export function PromiseFields({ words, leftOut, onChange, typed, onType }: Promi
       <Text size="small" tone="quiet">
         {t('promises.help')}
       </Text>
-      {[...words.slots.entries()].map(([place, slot]) => (
-        <fieldset key={place} aria-label={slot.asks} className={styles.series}>
+      {[...words.slots.entries()].map(([index, slot]) => (
+        <fieldset key={index} aria-label={slot.asks} className={styles.series}>
           <Checkbox
-            isSelected={!leftOut.includes(place)}
-            isDisabled={isLast && !leftOut.includes(place)}
-            onChange={(isTicked) => onChange(isTicked ? leftOut.filter((other) => other !== place) : [...leftOut, place])}
-            help={clausesOf({ ...words, slots: [withBounds(slot, typed[place] ?? {}, mark) ?? slot] }).join(', ')}
+            isSelected={!leftOut.includes(index)}
+            isDisabled={isLast && !leftOut.includes(index)}
+            onChange={(isTicked) => onChange(isTicked ? leftOut.filter((other) => other !== index) : [...leftOut, index])}
+            help={clausesOf({ ...words, slots: [withBounds(slot, typed[index] ?? {}, mark) ?? slot] }).join(', ')}
           >
             {slot.asks}
           </Checkbox>
-          {!leftOut.includes(place) && (
+          {!leftOut.includes(index) && (
             <div className={styles.column}>
-              <Fields narrow>{boundsOf(slot).map((bound) => field(slot, place, bound))}</Fields>
+              <Fields narrow>{boundsOf(slot).map((bound) => field(slot, index, bound))}</Fields>
             </div>
           )}
         </fieldset>

@@ -1,7 +1,7 @@
 /** The state of the form with which an owner puts a dataset on sale, and its conversion into a request for `listing.add`. */
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { Admitted, OwnListingView } from '../../../core/operations/listings.ts';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../core/operations/table.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import { keywordsOf } from '../../model/keywords.ts';
@@ -24,7 +24,7 @@ export interface SaleDraft {
   /** Whether buyers also get the original file. Null when editing an existing listing, whose data cannot change. */
   readonly original: boolean | null;
   /** The conditions with which the form began. `leftOut` and `bounds` hold the owner's changes, by column index. */
-  readonly conditions: RequirementWordsView;
+  readonly conditions: RequirementDescriptionView;
   readonly leftOut: readonly number[];
   readonly bounds: Readonly<Record<number, TypedBounds>>;
 }
@@ -48,15 +48,15 @@ export function saleDraftOf(name: string, { conditions }: Suggestion, listed: Ow
 }
 
 /** Returns the conditions with the owner's changes applied, or null while a typed bound is invalid. */
-export function conditionsIn({ conditions, leftOut, bounds }: SaleDraft, language: string): RequirementWordsView | null {
+export function conditionsIn({ conditions, leftOut, bounds }: SaleDraft, language: string): RequirementDescriptionView | null {
   const slots = conditions.slots
-    .map((slot, place) => withBounds(slot, bounds[place] ?? {}, decimalMarkOf(language)))
-    .filter((_, place) => !leftOut.includes(place));
+    .map((slot, index) => withBounds(slot, bounds[index] ?? {}, decimalMarkOf(language)))
+    .filter((_, index) => !leftOut.includes(index));
   return slots.every((slot) => slot !== null) ? { ...conditions, slots } : null;
 }
 
 /** Returns the request without its dataset, or the name of the first field that is missing or unclear. */
-export function saleOf(draft: SaleDraft, language: string) {
+export function buildListingRequest(draft: SaleDraft, language: string) {
   const { title, description, admits, checkOnDelivery, preview, original } = draft;
   const price = weiOf(draft.price, language);
   const conditions = conditionsIn(draft, language);

@@ -23,7 +23,7 @@ import { usePriceText } from './facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from './fields.tsx';
 import { useKeepSelling } from './keep-selling.tsx';
 import { PromiseFields } from './promise-fields.tsx';
-import { conditionsIn, type SaleDraft, type Suggestion, saleDraftOf, saleOf } from './sale-draft.ts';
+import { buildListingRequest, conditionsIn, type SaleDraft, type Suggestion, saleDraftOf } from './sale-draft.ts';
 import styles from './sell-page.module.css';
 import { SoldData } from './sold-data.tsx';
 import { weiOf } from './typed.ts';
@@ -202,7 +202,7 @@ function Publish({
   const t = useTexts('listings');
   const openNext = useNextScreen();
   const planned = usePlannedPreview(dataset, draft);
-  const sale = saleOf(draft, useLanguage());
+  const sale = buildListingRequest(draft, useLanguage());
   const { datasetId } = dataset;
   // Publishing waits until the preview has loaded, so the owner has seen what becomes public.
   const missing = typeof sale === 'string' ? sale : planned !== null && planned.data === undefined ? 'preview' : null;

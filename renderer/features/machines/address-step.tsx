@@ -52,13 +52,13 @@ function accessOf({ address, login, user, certificate, key, authority, unencrypt
 }
 
 /** Identifies a login. A new test reuses the previous connection's password only if the address, the method and the user are unchanged. */
-const whoOf = ({ address, login, user }: Form) => JSON.stringify([address.trim(), login, user.trim()]);
+const loginKey = ({ address, login, user }: Form) => JSON.stringify([address.trim(), login, user.trim()]);
 
 /**
  * If the form keeps an existing source's login, returns that source's name, with the new address if it has changed. Otherwise returns null.
  */
 function storedLogin(source: SourceView | undefined, form: Form) {
-  if (source === undefined || whoOf(formOf(source)) !== whoOf({ ...form, address: source.address })) return null;
+  if (source === undefined || loginKey(formOf(source)) !== loginKey({ ...form, address: source.address })) return null;
   const url = form.address.trim();
   return { source: source.name, ...(url !== source.address && { url }) };
 }
@@ -74,7 +74,7 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
   const [tested, setTested] = useState<string>();
   // A certificate that the user has confirmed for an address needs no second question, even with another login.
   const [trusted, setTrusted] = useState({ address: form.address, fingerprint: source?.machine?.fingerprint });
-  const isSame = tested === whoOf(form);
+  const isSame = tested === loginKey(form);
   const access = accessOf(form);
   const test = (confirmed?: string, isAgain = isSame) => {
     if (access === null) return;
@@ -97,7 +97,7 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
       },
       {
         onSuccess(next) {
-          if (next !== null) setTested(whoOf(form));
+          if (next !== null) setTested(loginKey(form));
           if (next?.failure === null) onConnected();
         },
         onError(error) {

@@ -55,8 +55,8 @@ export function RuleDialog({ source: { name, kind, machine }, id, onClose }: Rul
       {kind === 'mqtt' && messages.length === 0 && <Text tone="quiet">{t('preview.sparkplug')}</Text>}
       {messages.length > 0 && (
         <Section title={t('preview')} lead={t('preview.lead')}>
-          {[...newest.entries()].map(([place, message]) => (
-            <Message key={place} {...message} />
+          {[...newest.entries()].map(([index, message]) => (
+            <Message key={index} {...message} />
           ))}
         </Section>
       )}
@@ -85,24 +85,24 @@ export function ListenerRuleDialog({ source: { name, kind, rules, problems }, id
 
 function Message({ text, readings, setAside, inDoubt = [] }: PreviewView['messages'][number]) {
   const t = useTexts('repairs');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <div className={styles.problem}>
       <samp className={styles.configuration}>{text}</samp>
       <ul className={shared.entries}>
-        {[...readings.entries()].map(([place, { series, value, unit, atMs }]) => (
-          <li key={place}>
+        {[...readings.entries()].map(([index, { series, value, unit, atMs }]) => (
+          <li key={index}>
             <span>{series}</span>
             <span>{[value, unit && unitForPeople(unit)].join(' ')}</span>
             <Time ms={atMs} />
           </li>
         ))}
-        {[...[...setAside, ...inDoubt].entries()].map(([place, { series, why }]) => (
-          <li key={place}>
+        {[...[...setAside, ...inDoubt].entries()].map(([index, { series, why }]) => (
+          <li key={index}>
             <div>
               {series}
               <Text size="small" tone="warning">
-                {t(place < setAside.length ? 'preview.setAside' : 'preview.inDoubt', { why: inWords(why) })}
+                {t(index < setAside.length ? 'preview.setAside' : 'preview.inDoubt', { why: localize(why) })}
               </Text>
             </div>
           </li>

@@ -43,9 +43,9 @@ function FieldSelect({
 
 export function TimeField({ kind, ...choice }: ChoiceProps & { readonly kind: string }) {
   const t = useTexts('machines');
-  const words =
+  const labels =
     kind === 'opcua' ? { [FOUND]: t('time.checked'), source: t('time.source'), server: t('time.server') } : { [FOUND]: t('field.found') };
-  return <FieldSelect label={t('time')} words={{ ...words, arrival: t('time.arrival') }} {...choice} />;
+  return <FieldSelect label={t('time')} words={{ ...labels, arrival: t('time.arrival') }} {...choice} />;
 }
 
 interface RuleProps {
@@ -94,18 +94,18 @@ function SensorFields({ rule, fields, onChange }: RuleProps) {
   const chosen = rule.sensor ?? [];
   const next = rule.sensor === undefined ? FOUND : NONE;
   const shown = chosen.length < SENSOR_FIELDS_OFFERED ? [...chosen, next] : chosen;
-  const choose = (place: number, field: string) => {
-    const sensor = field === NONE ? chosen.toSpliced(place, 1) : chosen.toSpliced(place, 1, field);
+  const choose = (index: number, field: string) => {
+    const sensor = field === NONE ? chosen.toSpliced(index, 1) : chosen.toSpliced(index, 1, field);
     onChange({ ...rule, sensor: field === FOUND ? undefined : sensor });
   };
-  return [...shown.entries()].map(([place, value]) => (
+  return [...shown.entries()].map(([index, value]) => (
     <FieldSelect
-      key={place}
-      label={t(place === 0 ? 'sensor' : 'sensor.more')}
-      words={{ ...(place === 0 && { [FOUND]: t('field.found') }), [NONE]: t('field.none') }}
+      key={index}
+      label={t(index === 0 ? 'sensor' : 'sensor.more')}
+      words={{ ...(index === 0 && { [FOUND]: t('field.found') }), [NONE]: t('field.none') }}
       fields={fields.filter((field) => !chosen.includes(field))}
       value={value}
-      onChange={(field) => choose(place, field)}
+      onChange={(field) => choose(index, field)}
     />
   ));
 }

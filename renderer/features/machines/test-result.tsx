@@ -35,11 +35,11 @@ interface ResultProps {
 
 export function TestResult({ connection: { address, toConfirm, own }, failure: { step, error }, isKnown, onTrust }: ResultProps) {
   const t = useTexts('machines');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const failedAt = connectionSteps.indexOf(step);
   const steps = connectionSteps
-    .map((id, place): ProgressStep => {
-      const state = place < failedAt ? 'done' : place === failedAt && toConfirm === null ? 'failed' : 'waiting';
+    .map((id, index): ProgressStep => {
+      const state = index < failedAt ? 'done' : index === failedAt && toConfirm === null ? 'failed' : 'waiting';
       return { id, label: t(`step.${id}`), state };
     })
     .filter(({ id }) => id !== 'certificate' || id === step || !address.startsWith('mqtt://'));
@@ -56,8 +56,8 @@ export function TestResult({ connection: { address, toConfirm, own }, failure: {
           ) : (
             <Stack gap={4}>
               <div role="alert">
-                <Notice kind={isKnown ? 'danger' : 'warning'} title={inWords(error.what)}>
-                  {inWords(error.remedy)}
+                <Notice kind={isKnown ? 'danger' : 'warning'} title={localize(error.what)}>
+                  {localize(error.remedy)}
                 </Notice>
               </div>
               <Certificate certificate={toConfirm} />

@@ -10,7 +10,7 @@ import { call } from '../../api/client.ts';
 
 export type Connecting = ReturnType<typeof useConnection>;
 
-function end(connection: ConnectionView | null): void {
+function disconnect(connection: ConnectionView | null): void {
   if (connection === null) return;
   call('source.disconnect', { connectionId: connection.connectionId }).catch(() => undefined); // An unused connection ends by itself.
 }
@@ -23,7 +23,7 @@ export function useConnection() {
     state.isLeft = false;
     return () => {
       state.isLeft = true;
-      end(state.connection);
+      disconnect(state.connection);
     };
   }, []);
   const { mutate, isPending, error } = useMutation({
@@ -32,8 +32,8 @@ export function useConnection() {
       // The user closed the window that asks for the password.
       if (next === null) return null;
       const state = held.current;
-      if (state.isLeft) end(next);
-      else if (!('connectionId' in request.to)) end(state.connection);
+      if (state.isLeft) disconnect(next);
+      else if (!('connectionId' in request.to)) disconnect(state.connection);
       state.connection = next;
       setConnection(next);
       return next;

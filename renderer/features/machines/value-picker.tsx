@@ -34,7 +34,7 @@ interface PickerProps {
 export function ValuePicker({ connection, picks, onChange, onTimeFields }: PickerProps) {
   const t = useTexts('machines');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [typed, setTyped] = useState('');
   // The items of the view that shows only ticked values, or null if that view is off.
   // The list is copied when the view opens, so a value that the user unticks by mistake stays visible and can be ticked again.
@@ -53,7 +53,7 @@ export function ValuePicker({ connection, picks, onChange, onTimeFields }: Picke
   const add = (added: readonly MachineItemView[]) => onChange(new Map([...picks, ...added.map((item) => [item.id, item] as const)]));
   const tick = (item: MachineItemView) =>
     picks.has(item.id) ? onChange(new Map([...picks].filter(([id]) => id !== item.id))) : add([item]);
-  const why = tree.isLoading ? 'loading' : search !== '' || found ? 'noMatch' : `empty.${connection.kind}`;
+  const emptyTextKey = tree.isLoading ? 'loading' : search !== '' || found ? 'noMatch' : `empty.${connection.kind}`;
   return (
     <Stack gap={3}>
       <Row wrap>
@@ -66,7 +66,7 @@ export function ValuePicker({ connection, picks, onChange, onTimeFields }: Picke
       </Row>
       {rows.length === 0 ? (
         <div role="status" aria-busy={tree.isLoading} className={styles.noRows}>
-          {tree.error === null ? <Text tone="quiet">{t(why)}</Text> : <ErrorPanel error={tree.error} compact />}
+          {tree.error === null ? <Text tone="quiet">{t(emptyTextKey)}</Text> : <ErrorPanel error={tree.error} compact />}
         </div>
       ) : (
         <ValueTree
@@ -79,7 +79,7 @@ export function ValuePicker({ connection, picks, onChange, onTimeFields }: Picke
           onUnfold={tree.unfold}
         />
       )}
-      {tree.note !== null && (rows.length > 0 || search !== '') && <Notice>{inWords(tree.note)}</Notice>}
+      {tree.note !== null && (rows.length > 0 || search !== '') && <Notice>{localize(tree.note)}</Notice>}
       <Row justify="between" wrap>
         <div role="status">
           <Text tone="quiet">

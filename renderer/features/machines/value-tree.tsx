@@ -49,11 +49,11 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
     useFlushSync: false,
   });
   const shown = virtual.getVirtualItems();
-  const inSight = new Set(shown.flatMap(({ index }) => (rows[index]?.item?.series ? [rows[index].item.id] : [])));
-  const ids = useSettled([...inSight].slice(0, WATCHED_MAX));
+  const visibleIds = new Set(shown.flatMap(({ index }) => (rows[index]?.item?.series ? [rows[index].item.id] : [])));
+  const ids = useSettled([...visibleIds].slice(0, WATCHED_MAX));
   // Poll even if `ids` is empty, because this call also keeps the connection to the machine open.
   const live = useCall('source.watch', { connectionId, ids }, { everyMs: VALUES_REFRESH_MS, keepPrevious: true });
-  const go = (wanted: number) => {
+  const moveTo = (wanted: number) => {
     const index = Math.max(0, Math.min(rows.length - 1, wanted));
     setActive({ key: rows[index]?.key ?? '', index });
     virtual.scrollToIndex(index);
@@ -63,11 +63,11 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
     const row = rows[current];
     const target = rowOfKey(event.key, current, ROWS_IN_A_PAGE, rows.length - 1);
     if (row === undefined) return;
-    if (target !== undefined) go(target);
+    if (target !== undefined) moveTo(target);
     else if (event.key === ' ' || event.key === 'Enter') press(row);
-    else if (event.key === 'ArrowRight' && row.isOpen) go(current + 1);
+    else if (event.key === 'ArrowRight' && row.isOpen) moveTo(current + 1);
     else if (event.key === 'ArrowRight' ? row.item?.hasChildren : event.key === 'ArrowLeft' && row.isOpen) onUnfold(row);
-    else if (event.key === 'ArrowLeft' && row.level > 1) go(rows.findIndex(({ key }) => key === row.parent));
+    else if (event.key === 'ArrowLeft' && row.level > 1) moveTo(rows.findIndex(({ key }) => key === row.parent));
     else return;
     event.preventDefault();
   };
@@ -129,7 +129,7 @@ interface CellsProps {
 function Cells({ row: { item, isOpen, among, place }, live, isStale }: CellsProps) {
   const t = useTexts('machines');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (item === null) return <span className={styles.more}>{t('more', { left: formatCount(among - place + 1, language) })}</span>;
   const { name, series, hasChildren } = item;
   const { value, note, recent } = live ?? item;
@@ -145,7 +145,7 @@ function Cells({ row: { item, isOpen, among, place }, live, isStale }: CellsProp
         </span>
       )}
       <span className={styles.name}>
-        {name} {note !== null && <span className={styles.note}>{inWords(note)}</span>}
+        {name} {note !== null && <span className={styles.note}>{localize(note)}</span>}
       </span>{' '}
       <span className={styles.value}>{series !== null && isStale ? '–' : text}</span>
       <Trend values={recent} />

@@ -20,7 +20,7 @@ import type { Connecting } from './use-connection.ts';
 import { type Picks, ValuePicker } from './value-picker.tsx';
 
 const DAY_MS = 86_400_000;
-const pastsMs = [3_600_000, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
+const historyChoicesMs = [3_600_000, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
 
 interface StepProps {
   readonly source: SourceView | undefined;
@@ -73,7 +73,7 @@ export function ValuesStep({ source, connection, connecting, picks, onPicks, onB
         {source === undefined && (
           <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('name.example')} />
         )}
-        {kind === 'opcua' && source === undefined && <PastField value={pastMs} onChange={setPastMs} />}
+        {kind === 'opcua' && source === undefined && <HistoryField value={pastMs} onChange={setPastMs} />}
         {(kind === 'mqtt' || source !== undefined) && <TimeField kind={kind} fields={timeFields} value={timeField} onChange={chooseTime} />}
       </Fields>
       {source === undefined && keep.field}
@@ -110,7 +110,7 @@ function Connected({ connection: { address, isEncrypted }, onBack }: Pick<StepPr
   );
 }
 
-function PastField({ value, onChange }: { readonly value: number; readonly onChange: (ms: number) => void }) {
+function HistoryField({ value, onChange }: { readonly value: number; readonly onChange: (ms: number) => void }) {
   const t = useTexts('machines');
   const language = useLanguage();
   return (
@@ -118,7 +118,10 @@ function PastField({ value, onChange }: { readonly value: number; readonly onCha
       label={t('past')}
       value={String(value)}
       onChange={(id) => onChange(Number(id))}
-      options={[{ id: '0', label: t('past.none') }, ...pastsMs.map((ms) => ({ id: String(ms), label: localDuration(ms, language) }))]}
+      options={[
+        { id: '0', label: t('past.none') },
+        ...historyChoicesMs.map((ms) => ({ id: String(ms), label: localDuration(ms, language) })),
+      ]}
       help={t('past.help')}
     />
   );

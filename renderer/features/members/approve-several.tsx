@@ -23,13 +23,13 @@ export function ApproveSeveral(props: SeveralProps) {
     <>
       {props.pending.length > 1 && <Button onPress={() => setOpen(true)}>{t('several')}</Button>}
       <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('several.title')}>
-        <Choice {...props} onDone={() => setOpen(false)} />
+        <ApprovalForm {...props} onDone={() => setOpen(false)} />
       </Dialog>
     </>
   );
 }
 
-function Choice({ networkId, pending, invitations, onDone }: SeveralProps & { readonly onDone: () => void }) {
+function ApprovalForm({ networkId, pending, invitations, onDone }: SeveralProps & { readonly onDone: () => void }) {
   const t = useTexts('members');
   const deciding = useTask('ownNetwork.decide');
   const [ticked, setTicked] = useState<readonly string[]>([]);

@@ -40,11 +40,11 @@ function Steps({ networkId, network }: { readonly networkId: string; readonly ne
   const { name, signer } = network;
   if (inviting.value) {
     const { path, networkCode } = inviting.value;
-    return <Sending network={network} path={path} code={networkCode} message={t('invite.admitMessage', { name })} isSecret />;
+    return <SendingInstructions network={network} path={path} code={networkCode} message={t('invite.admitMessage', { name })} isSecret />;
   }
   if (saving.value?.path) {
     const message = `${t('invite.message', { name })}\nvouchsafe://network?${new URLSearchParams({ signer, name })}`;
-    return <Sending network={network} path={saving.value.path} code={signerCode(signer)} message={message} isSecret={false} />;
+    return <SendingInstructions network={network} path={saving.value.path} code={signerCode(signer)} message={message} isSecret={false} />;
   }
   return (
     <Stack gap={4}>
@@ -64,7 +64,7 @@ function Steps({ networkId, network }: { readonly networkId: string; readonly ne
 /** Warns the operator if invited members may be unable to reach the network at its current address. */
 function AddressNotice({ network: { reach, hasNodes, pkgUrl } }: { readonly network: NetworkFile }) {
   const t = useTexts('members');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const move = <LinkButton to="/overview">{t('invite.move')}</LinkButton>;
   if (reach === null)
     return (
@@ -73,10 +73,10 @@ function AddressNotice({ network: { reach, hasNodes, pkgUrl } }: { readonly netw
       </Notice>
     );
   const warning = addressWarning([pkgUrl]);
-  return warning && <Notice kind="warning">{inWords(warning)}</Notice>;
+  return warning && <Notice kind="warning">{localize(warning)}</Notice>;
 }
 
-interface SendingProps {
+interface SendingInstructionsProps {
   readonly network: NetworkFile;
   readonly path: string;
   readonly code: string;
@@ -84,7 +84,7 @@ interface SendingProps {
   readonly isSecret: boolean;
 }
 
-function Sending({ network: { reach, hasNodes }, path, code, message, isSecret }: SendingProps) {
+function SendingInstructions({ network: { reach, hasNodes }, path, code, message, isSecret }: SendingInstructionsProps) {
   const t = useTexts('members');
   const copying = useAction('app.copy');
   return (

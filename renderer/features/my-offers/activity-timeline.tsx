@@ -30,7 +30,7 @@ export function ActivityTimeline({
 }) {
   const t = useTexts('my-offers');
   const language = useLanguage();
-  const newest = entries.map((entry, place) => ({ entry, place }));
+  const newest = entries.map((entry, index) => ({ entry, place: index }));
   return (
     <Stack>
       <Timeline
@@ -52,8 +52,8 @@ export function ActivityTimeline({
         <KeyValueList
           items={[
             ...ids,
-            ...[...new Map(newest.map(({ entry }) => [entry.transactionHash, entry.blockNumber]))].map(([hash, block], place, all) => ({
-              label: t('details.transaction', { number: all.length - place, block: formatCount(block, language) }),
+            ...[...new Map(newest.map(({ entry }) => [entry.transactionHash, entry.blockNumber]))].map(([hash, block], index, all) => ({
+              label: t('details.transaction', { number: all.length - index, block: formatCount(block, language) }),
               value: <Copyable text={hash} />,
             })),
           ]}

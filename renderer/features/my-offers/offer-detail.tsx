@@ -78,7 +78,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
               {t('action.earnings')}
             </LinkButton>
           )}
-          <Steps offer={offer} />
+          <ExtraActions offer={offer} />
         </>
       }
     >
@@ -129,8 +129,8 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
             </Row>
           </Stack>
         </Section>
-        <Money offer={offer} />
-        <What offerId={offerId} />
+        <PriceAndDeposit offer={offer} />
+        <OfferHistory offerId={offerId} />
       </Stack>
     </DetailPane>
   );
@@ -146,7 +146,7 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
  * Shows extra actions, such as revoking the offer.
  * The user must confirm each action. Destructive actions are in a menu, not on buttons.
  */
-function Steps({ offer }: { readonly offer: OfferView }) {
+function ExtraActions({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('my-offers');
   const task = useTask('offer.step');
   const [asked, setAsked] = useState<OfferView['possibleSteps'][number] | null>(null);
@@ -158,10 +158,10 @@ function Steps({ offer }: { readonly offer: OfferView }) {
     <>
       {possibleSteps
         .filter((step) => !isDangerous(step))
-        .map((step, place) => (
+        .map((step, index) => (
           <Button
             key={step}
-            kind={place === 0 && isMyTurn(offer) && !canContinue(offer) ? 'primary' : 'secondary'}
+            kind={index === 0 && isMyTurn(offer) && !canContinue(offer) ? 'primary' : 'secondary'}
             onPress={() => setAsked(step)}
           >
             {labelOf(step)}
@@ -194,7 +194,7 @@ function Steps({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-function Money({ offer }: { readonly offer: OfferView }) {
+function PriceAndDeposit({ offer }: { readonly offer: OfferView }) {
   const { price, deposit, chainState } = offer;
   const t = useTexts('my-offers');
   const over = isOver({ chainState });
@@ -226,7 +226,7 @@ function Money({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-function What({ offerId }: { readonly offerId: string }) {
+function OfferHistory({ offerId }: { readonly offerId: string }) {
   const t = useTexts('my-offers');
   const activity = useCall('activity.list', { offerId });
   return (

@@ -35,8 +35,8 @@ export function OfferList({ selected }: { readonly selected: string | null }) {
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>('all');
-  const words = useTradeSearch(search, 'consumer');
-  const { result, pager } = usePage('offer.list', { side: 'owner', search: words, state: filter === 'all' ? undefined : filter });
+  const searchText = useTradeSearch(search, 'consumer');
+  const { result, pager } = usePage('offer.list', { side: 'owner', search: searchText, state: filter === 'all' ? undefined : filter });
   return (
     <SplitView
       detailLabel={t('detail')}

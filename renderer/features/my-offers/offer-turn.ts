@@ -15,7 +15,7 @@ export interface StageView {
 
 type ChainState = OfferView['chainState'];
 /** For each state, the index of the last completed stage in `tradeStages`, or -1 if there is none. */
-const reachedBy: Record<ChainState, number> = {
+const lastCompletedStage: Record<ChainState, number> = {
   none: -1,
   open: 0,
   sold: 1,
@@ -36,7 +36,7 @@ const reachedBy: Record<ChainState, number> = {
 
 /** Returns the state of each stage. If the trade ended early, the first unfinished stage is `failed`. */
 export function stagesOf(offer: Pick<OfferView, 'chainState' | 'isQueued'>): readonly StageView[] {
-  const reached = reachedBy[offer.chainState];
+  const reached = lastCompletedStage[offer.chainState];
   const endedEarly = isOver(offer) && offer.chainState !== 'paid';
   return tradeStages.map((id, index): StageView => {
     if (index <= reached) return { id, state: 'done' };

@@ -71,17 +71,17 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
       return saleTurn(offer, chainState, nowSeconds);
     case 'verified':
       if (late) return waiting('expired');
-      if (workState === 'keyed') return mine('checked', 'accept', []);
-      return mine(workState === 'fetched' ? 'fetching' : 'verified', 'fetch', ['accept']);
+      if (workState === 'keyed') return myTurn('checked', 'accept', []);
+      return myTurn(workState === 'fetched' ? 'fetching' : 'verified', 'fetch', ['accept']);
     case 'accepted':
-      return possibleSteps.includes('refund') ? mine('acceptedLate', 'refund', []) : waiting('accepted');
+      return possibleSteps.includes('refund') ? myTurn('acceptedLate', 'refund', []) : waiting('accepted');
     case 'granted':
-      if (offer.received) return mine('received', 'confirm', can('refund'));
-      if (possibleSteps.includes('refund')) return mine('grantedLate', 'receive', ['refund']);
-      return mine(workState === 'opened' ? 'opening' : 'granted', 'receive', [...can('notDelivered'), ...can('acknowledge')]);
+      if (offer.received) return myTurn('received', 'confirm', can('refund'));
+      if (possibleSteps.includes('refund')) return myTurn('grantedLate', 'receive', ['refund']);
+      return myTurn(workState === 'opened' ? 'opening' : 'granted', 'receive', [...can('notDelivered'), ...can('acknowledge')]);
     case 'delivered':
-      if (offer.received) return mine('received', 'confirm', []);
-      return mine('delivered', 'receive', []);
+      if (offer.received) return myTurn('received', 'confirm', []);
+      return myTurn('delivered', 'receive', []);
     case 'disputed':
       return waiting('disputed');
     case 'paid':
@@ -105,9 +105,9 @@ function saleTurn({ workState, dueAt, received, sealed }: OfferView, state: 'ope
   const { actions } = nextTurn('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
   // Once the buyer has decided to buy, the purchase continues automatically.
-  if (actions.includes('buy')) return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');
+  if (actions.includes('buy')) return workState === null || workState === 'fetched' ? myTurn('open', 'buy', []) : waiting('sold');
   if (workState === 'refused') return waiting(sealed ? 'refusedSealed' : 'refused');
-  return received ? mine('received', 'confirm', []) : mine('sold', 'receive', []);
+  return received ? myTurn('received', 'confirm', []) : myTurn('sold', 'receive', []);
 }
 
 /**
@@ -132,12 +132,12 @@ function over(turn: TurnKey): BuyerTurn {
   return { turn, mine: false, next: null, others: [] };
 }
 
-function mine(turn: TurnKey, next: BuyerAction, others: readonly BuyerAction[]): BuyerTurn {
+function myTurn(turn: TurnKey, next: BuyerAction, others: readonly BuyerAction[]): BuyerTurn {
   return { turn, mine: true, next, others };
 }
 
 /** For each action, the values of `workState` which show that the action has completed. */
-const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confirm', readonly (string | null)[]>> = {
+const workStatesWhenDone: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confirm', readonly (string | null)[]>> = {
   buy: ['bought', 'opened', 'received', 'ended'],
   fetch: ['keyed', 'accepted', 'opened', 'received', 'ended'],
   accept: ['accepted', 'opened', 'received', 'ended'],
@@ -149,11 +149,11 @@ const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confi
  * Returns whether an action has completed. A successful call to the backend does not prove this.
  * The call also succeeds if the action is still waiting for the network or for another party.
  */
-export function isDone(action: keyof typeof reachedBy, { workState }: Pick<OfferView, 'workState'>): boolean {
-  return reachedBy[action].includes(workState);
+export function isDone(action: keyof typeof workStatesWhenDone, { workState }: Pick<OfferView, 'workState'>): boolean {
+  return workStatesWhenDone[action].includes(workState);
 }
 
 /** Returns whether the user must confirm an action in a dialog. This applies if the action moves money, locks money or cannot be undone. */
-export function isAskedFirst(action: BuyerAction): boolean {
+export function needsConfirmation(action: BuyerAction): boolean {
   return action !== 'fetch' && action !== 'receive';
 }

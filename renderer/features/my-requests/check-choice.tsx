@@ -2,7 +2,7 @@
  * The part of the request form in which a buyer chooses when the readings are checked: by the owner's proofs before payment, or on
  * delivery. Proving takes time, so the section shows an estimate, and suggests the check on delivery for large requests.
  */
-import type { RequirementWordsView, TermsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView, TermsView } from '../../../core/operations/requests.ts';
 import { LARGE_ROWS, provingAsked } from '../../../core/proofs/conditions/proving-time.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
@@ -19,7 +19,7 @@ export function CheckChoice({
   words,
   onChange,
   ...chosen
-}: Required<Check> & { readonly words: RequirementWordsView; readonly onChange: (change: Required<Check>) => void }) {
+}: Required<Check> & { readonly words: RequirementDescriptionView; readonly onChange: (change: Required<Check>) => void }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
   const { rows, seconds } = provingAsked(words);

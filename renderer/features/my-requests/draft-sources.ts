@@ -8,7 +8,7 @@ import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { sureSpelling } from '../../../core/dataset/units/spelling.ts';
 import type { ListedView, ListingView } from '../../../core/operations/catalogue.ts';
-import type { RequirementWordsView, TermsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView, TermsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import { type InspectionView, sampleData } from '../../../electron/views.ts';
@@ -40,29 +40,29 @@ export function listedFilter(key: string): Pick<ListedView, 'owner' | 'datasetId
 
 /** Builds a draft that copies the conditions and the price of a published request. */
 export function startFromRequest(
-  words: RequirementWordsView,
+  requirement: RequirementDescriptionView,
   { price, deadline = 0, exclusiveUntil = 0, checkOnDelivery = false }: Pick<TermsView, 'price'> & Partial<TermsView>,
   mark: DecimalMark,
 ): Start {
-  const time = words.slots.find(({ kind }) => kind === 'time');
-  const others = words.slots.filter(({ kind }) => kind !== 'time');
+  const time = requirement.slots.find(({ kind }) => kind === 'time');
+  const others = requirement.slots.filter(({ kind }) => kind !== 'time');
   const draft: RequestDraft = {
     ...emptyDraft(),
-    ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => columnOf(slot, key, mark)) }),
+    ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => toColumnDraft(slot, key, mark)) }),
     ...(exclusiveUntil === 0 ? {} : { exclusive: true, exclusiveDays: String(Math.ceil((exclusiveUntil - deadline) / DAY_SECONDS)) }),
     checkOnDelivery,
-    named: words.named ?? false,
-    title: words.title ?? '',
+    named: requirement.named ?? false,
+    title: requirement.title ?? '',
     minRows: bound(others[0], 'values', 'atLeast') || '1',
     timeUsed: time !== undefined,
     from: bound(time, 'earliest', 'atLeast').replace(/T00:00:00Z$/, ''),
     to: bound(time, 'latest', 'atMost').replace(/T23:59:59\.999Z$/, ''),
     minSpanDays: divided(bound(time, 'span', 'atLeast'), DAY_SECONDS, mark),
     longestGapMinutes: divided(bound(time, 'longestGap', 'atMost'), 60, mark),
-    keywords: words.keywords.join(', '),
+    keywords: requirement.keywords.join(', '),
     price: formatCoins(BigInt(price)).replace('.', mark),
   };
-  return { draft, source: 'request', isWhole: conditionsOf(readDraft(draft, mark).sketch) === conditionsOf(words) };
+  return { draft, source: 'request', isWhole: serializeConditions(readDraft(draft, mark).sketch) === serializeConditions(requirement) };
 }
 
 /**
@@ -126,7 +126,7 @@ function rounded(figure: string | null, roundingMode: 'floor' | 'ceil', mark: De
   return figure === null ? '' : format.format(figure as `${number}`).replace('.', mark);
 }
 
-function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
+function toColumnDraft(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
   const name = slot.asks;
   if (slot.kind !== 'number')
     return {
@@ -169,7 +169,7 @@ function divided(figure: string, divisor: number, mark: DecimalMark): string {
 }
 
 /** Serializes the conditions for comparison. Skips the condition "at least one value", which every column meets. */
-function conditionsOf({ slots }: RequirementWordsView): string {
+function serializeConditions({ slots }: RequirementDescriptionView): string {
   const counts = (claim: Claim) => !(claim.fact === 'values' && 'atLeast' in claim && claim.atLeast === '1');
   return slots
     .flatMap(({ kind, asks, claims }) => claims.filter(counts).map((claim) => JSON.stringify([kind === 'time' || asks, claim])))

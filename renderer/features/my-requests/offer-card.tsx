@@ -26,7 +26,7 @@ import { OfferChart } from '../previews/offer-preview.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { PurchaseObstacle } from '../queue/notices.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
-import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
+import { type BuyerAction, buyerTurn, isDone, needsConfirmation } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
@@ -40,7 +40,7 @@ export type ComparedOffer = ResponseOf<'requirement.offers'>[number];
  * Returns the hash of the offer's description, which is needed to show the preview of its data.
  * Returns undefined if the offer has no preview, or is neither open nor sold.
  */
-export function previewedAs({ stated, chainState }: ComparedOffer): string | undefined {
+export function previewDescriptionHash({ stated, chainState }: ComparedOffer): string | undefined {
   return stated?.preview !== undefined && (chainState === 'open' || chainState === 'sold') ? stated.described : undefined;
 }
 
@@ -56,18 +56,18 @@ interface OfferProps {
 export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: OfferProps) {
   const t = useTexts('my-requests');
   const ofPreview = useTexts('previews');
-  const described = previewedAs(offer);
+  const described = previewDescriptionHash(offer);
   const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
   const priceText = usePriceText();
   const actions = useBuyerActions(offer);
   const [asked, setAsked] = useState<BuyerAction | null>(null);
-  const begin = (action: BuyerAction) => (isAskedFirst(action) ? setAsked(action) : actions.take(action));
+  const begin = (action: BuyerAction) => (needsConfirmation(action) ? setAsked(action) : actions.take(action));
   const more = others.map((id) => ({ id, label: t(`action.${id}`), isDisabled: actions.running, onAction: () => begin(id) }));
   const price = priceText(offer.price);
   const kind = isPrimary ? 'primary' : 'secondary';
   return (
-    <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>
+    <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? scrollCardIntoView : null}>
       <Row justify="between" wrap>
         <Party address={offer.owner} side="owner" />
         {next !== 'buy' && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}
@@ -180,6 +180,6 @@ function Details({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-function bringIntoSight(card: HTMLElement | null): void {
+function scrollCardIntoView(card: HTMLElement | null): void {
   card?.scrollIntoView({ block: 'nearest' });
 }

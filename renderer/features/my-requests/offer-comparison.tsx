@@ -1,6 +1,6 @@
 /** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -9,11 +9,11 @@ import { ConditionRows } from '../open-requests/conditions.tsx';
 import { isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
-import { type ComparedOffer, OfferCard, previewedAs } from './offer-card.tsx';
+import { type ComparedOffer, OfferCard, previewDescriptionHash } from './offer-card.tsx';
 
 interface ComparisonProps {
   readonly offers: readonly ComparedOffer[];
-  readonly words: RequirementWordsView | null;
+  readonly words: RequirementDescriptionView | null;
   /** The offer to scroll to, if the user followed a link to it. */
   readonly offerId: string | null;
   readonly isOpen: boolean;
@@ -34,7 +34,7 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
   const leading = leadingOffer(offers, offerId, now);
   const coverage = words && coverageOf(words);
   const isOnDelivery = offers.some(({ checkOnDelivery }) => checkOnDelivery);
-  const comparesPreviews = offers.some((offer) => previewedAs(offer) !== undefined);
+  const comparesPreviews = offers.some((offer) => previewDescriptionHash(offer) !== undefined);
   const isDoubtful = offers.some(({ answer }) =>
     words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
   );

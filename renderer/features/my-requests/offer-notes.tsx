@@ -55,10 +55,10 @@ function claimsInUnit(slot: Slot, unit: string): Slot['claims'] {
 
 /** Shows each sentence on a line of its own. */
 export function LocalizedLines({ lines }: { readonly lines: readonly LocalizedText[] }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <Stack gap={1}>
-      {[...new Set(lines.map(inWords))].map((line) => (
+      {[...new Set(lines.map(localize))].map((line) => (
         <Text key={line}>{line}</Text>
       ))}
     </Stack>

@@ -3,7 +3,7 @@
  * While the buyer types, it previews the conditions, checks that they can be met, and shows the cost. Publishing needs a confirmation.
  */
 import { type ReactNode, useState } from 'react';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -47,7 +47,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
   const mark = decimalMarkOf(language);
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [draft, setDraft] = useState<RequestDraft>(first?.draft ?? emptyDraft);
   const [start, setStart] = useState(first);
   const isGuided = first?.source === 'sample';
@@ -62,7 +62,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const [wasTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const reading = readDraft(draft, mark);
-  const verdict = useVerdict(reading.words);
+  const verdict = useFeasibilityCheck(reading.words);
   const publication = usePublication();
   // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
@@ -127,7 +127,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
             />
           )}
           <div aria-live="polite">
-            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
+            {verdict.problem !== null && <Notice kind="danger">{localize(verdict.problem)}</Notice>}
             {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
           </div>
           <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
@@ -136,25 +136,25 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
         </aside>
       </div>
       {isAsking && reading.request !== null && (
-        <AskToPublish request={reading.request} onClose={() => setAsking(false)} onPublish={publication.begin} />
+        <PublishDialog request={reading.request} onClose={() => setAsking(false)} onPublish={publication.begin} />
       )}
     </Page>
   );
 }
 
 /** Asks the backend whether any data could meet the conditions. The hook waits for a pause in the user's typing before it asks. */
-function useVerdict(words: RequirementWordsView | null): {
+function useFeasibilityCheck(requirement: RequirementDescriptionView | null): {
   problem: LocalizedText | null;
   error: Error | null;
-  checked: RequirementWordsView | null;
+  checked: RequirementDescriptionView | null;
 } {
-  const isSettled = JSON.stringify(useSettled(words)) === JSON.stringify(words) && words !== null;
-  const check = useCall('requirement.check', { words: words ?? emptyWords }, { enabled: isSettled });
+  const isSettled = JSON.stringify(useSettled(requirement)) === JSON.stringify(requirement) && requirement !== null;
+  const check = useCall('requirement.check', { words: requirement ?? emptyRequirement }, { enabled: isSettled });
   if (!isSettled) return { problem: null, error: null, checked: null };
-  return { problem: check.data?.problem ?? null, error: check.error, checked: check.data?.problem === null ? words : null };
+  return { problem: check.data?.problem ?? null, error: check.error, checked: check.data?.problem === null ? requirement : null };
 }
 
-const emptyWords: RequirementWordsView = { version: 2, slots: [{ asks: '', kind: 'text', claims: [] }], keywords: [] };
+const emptyRequirement: RequirementDescriptionView = { version: 2, slots: [{ asks: '', kind: 'text', claims: [] }], keywords: [] };
 
 function usePublication() {
   const t = useTexts('my-requests');
@@ -227,7 +227,7 @@ function Cost({
   );
 }
 
-function AskToPublish({
+function PublishDialog({
   request,
   onClose,
   onPublish,

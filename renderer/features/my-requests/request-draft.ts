@@ -10,10 +10,10 @@ import { readCoins, readCount, readNumber, readWhole } from '../../../core/datas
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Typed } from '../../../core/dataset/typed/typed.ts';
 import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { publicationLimits } from '../../../core/operations/requests.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
-import { exactDecimal, figureOf } from '../../../core/proofs/conditions/in-unit.ts';
+import { exactDecimal, formatRounded } from '../../../core/proofs/conditions/in-unit.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { keywordsOf } from '../../model/keywords.ts';
@@ -95,9 +95,9 @@ export interface DraftReading {
   /** Maps the path of an invalid field to the spellings that the user probably meant. */
   readonly suggestions: ReadonlyMap<string, readonly string[]>;
   /** The request's description for the preview, with `…` for missing or invalid values. */
-  readonly sketch: RequirementWordsView;
+  readonly sketch: RequirementDescriptionView;
   /** The request's description. Null while a condition or keyword is invalid. */
-  readonly words: RequirementWordsView | null;
+  readonly words: RequirementDescriptionView | null;
   /** Null while any field is invalid. */
   readonly request: PublishRequest | null;
   readonly price: bigint | null;
@@ -154,16 +154,16 @@ export function withColumn(draft: RequestDraft, column: ColumnDraft): RequestDra
 }
 
 /** Records a validation error for the field at `path`. Does nothing if `problem` is undefined, or if the field already has an error. */
-type Note = (path: string, problem: DraftProblem | undefined, suggested?: readonly string[]) => void;
+type ReportProblem = (path: string, problem: DraftProblem | undefined, suggested?: readonly string[]) => void;
 
 /**
  * Returns the parsed value of a field. If parsing failed, reports the problem and returns null.
  * `invalid` is the error to report if no more specific one applies.
  */
-function noted<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, note: Note): Value | null {
+function valueOrReport<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, report: ReportProblem): Value | null {
   if (read.ok) return read.value;
   const { problem, suggestions } = read;
-  note(path, problem === 'empty' || problem === 'ambiguous' || problem === 'nonexistent' ? problem : invalid, suggestions);
+  report(path, problem === 'empty' || problem === 'ambiguous' || problem === 'nonexistent' ? problem : invalid, suggestions);
   return null;
 }
 
@@ -171,51 +171,52 @@ function noted<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, n
 export function readDraft(draft: RequestDraft, mark: DecimalMark): DraftReading {
   const problems = new Map<string, DraftProblem>();
   const suggestions = new Map<string, readonly string[]>();
-  const note: Note = (path, problem, suggested = []) => {
+  const report: ReportProblem = (path, problem, suggested = []) => {
     if (problem === undefined || problems.has(path)) return;
     problems.set(path, problem);
     suggestions.set(path, suggested);
   };
-  const words = readWords(draft, mark, note);
-  const areWhole = problems.size === 0;
-  const price = noted(readCoins(draft.price, mark), 'price', 'coins', note);
-  note('price', price === 0n ? 'zero' : undefined);
-  const whole = (path: 'days' | 'exclusiveDays', most: number) => noted(readWhole(draft[path], 1, most), path, 'range', note) ?? 1;
+  const requirement = readRequirement(draft, mark, report);
+  const areConditionsValid = problems.size === 0;
+  const price = valueOrReport(readCoins(draft.price, mark), 'price', 'coins', report);
+  report('price', price === 0n ? 'zero' : undefined);
+  const whole = (path: 'days' | 'exclusiveDays', most: number) =>
+    valueOrReport(readWhole(draft[path], 1, most), path, 'range', report) ?? 1;
   const days = whole('days', publicationLimits.days);
   const exclusiveDays = draft.exclusive ? whole('exclusiveDays', publicationLimits.exclusiveDays) : 0;
   const { checkOnDelivery, pseudonymIndex } = draft;
   return {
     problems,
     suggestions,
-    sketch: words,
-    words: areWhole ? words : null,
+    sketch: requirement,
+    words: areConditionsValid ? requirement : null,
     request:
       problems.size === 0 && price !== null
-        ? { words, price: price.toString(), days, exclusiveDays, checkOnDelivery, pseudonymIndex }
+        ? { words: requirement, price: price.toString(), days, exclusiveDays, checkOnDelivery, pseudonymIndex }
         : null,
     price,
   };
 }
 
-function readWords(draft: RequestDraft, mark: DecimalMark, note: Note): RequirementWordsView {
-  const minRows = noted(readCount(draft.minRows, mark, ROWS_MAX), 'minRows', 'whole', note);
+function readRequirement(draft: RequestDraft, mark: DecimalMark, report: ReportProblem): RequirementDescriptionView {
+  const minRows = valueOrReport(readCount(draft.minRows, mark, ROWS_MAX), 'minRows', 'whole', report);
   const rows: Claim[] = minRows === null || minRows === 1 ? [] : [{ fact: 'values', atLeast: String(minRows) }];
   const known = new Set<string>();
   const slots = draft.columns.map((column, index): Slot => {
     const path = `columns.${index}`;
     const name = column.name.trim().normalize('NFC');
-    note(`${path}.name`, name === '' ? 'empty' : name.length > titleLengthMax ? 'tooLong' : known.has(name) ? 'sameColumn' : undefined);
+    report(`${path}.name`, name === '' ? 'empty' : name.length > titleLengthMax ? 'tooLong' : known.has(name) ? 'sameColumn' : undefined);
     known.add(name);
     const asks = name || MISSING;
-    if (column.type === 'text') return { asks, kind: 'text', claims: [...readText(column, path, mark, note), ...rows] };
+    if (column.type === 'text') return { asks, kind: 'text', claims: [...readText(column, path, mark, report), ...rows] };
     const { unit, choices } = askedUnit(name, column.unit);
-    note(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : choices.length > 0 ? 'ambiguous' : undefined);
-    return { asks, kind: 'number', unit, claims: [...readNumbers(column, path, mark, note), ...rows] };
+    report(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : choices.length > 0 ? 'ambiguous' : undefined);
+    return { asks, kind: 'number', unit, claims: [...readNumbers(column, path, mark, report), ...rows] };
   });
-  const times = draft.timeUsed ? readPeriod(draft, mark, note) : [];
+  const times = draft.timeUsed ? readPeriod(draft, mark, report) : [];
   const keywords = keywordsOf(draft.keywords);
   const isLong = keywords.some((keyword) => keyword.length > KEYWORD_LENGTH_MAX);
-  note('keywords', keywords.length > KEYWORDS_MAX ? 'tooManyKeywords' : isLong ? 'tooLong' : undefined);
+  report('keywords', keywords.length > KEYWORDS_MAX ? 'tooManyKeywords' : isLong ? 'tooLong' : undefined);
   const title = draft.title.trim();
   return {
     version: 2,
@@ -230,20 +231,20 @@ function readWords(draft: RequestDraft, mark: DecimalMark, note: Note): Requirem
  * Parses the conditions of a numeric column.
  * Each bound is optional. But if `meanUsed` is true, the mean needs at least one bound.
  */
-function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
+function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, report: ReportProblem): Claim[] {
   const claims: Claim[] = [];
   const range = (low: 'low' | 'meanLow', high: 'high' | 'meanHigh', lower: string, upper: string): void => {
     const isOpen = low === 'meanLow' && column[low].trim() === '' && column[high].trim() === '';
     const bound = (field: typeof low | typeof high): string | null => {
       if (!isOpen && column[field].trim() === '') return null;
-      return noted(readNumber(column[field], mark), `${path}.${field}`, 'notNumber', note) ?? MISSING;
+      return valueOrReport(readNumber(column[field], mark), `${path}.${field}`, 'notNumber', report) ?? MISSING;
     };
     const least = bound(low);
     const most = bound(high);
     if (least !== null) claims.push({ fact: lower, atLeast: least });
     if (most !== null) claims.push({ fact: upper, atMost: most });
     const [from, to] = [least, most].map((text) => (text === null ? null : parseDecimal(text, '.')));
-    if (from && to && compareDecimals(from, to) > 0) note(`${path}.${high}`, 'order');
+    if (from && to && compareDecimals(from, to) > 0) report(`${path}.${high}`, 'order');
   };
   range('low', 'high', 'least', 'greatest');
   if (column.meanUsed) range('meanLow', 'meanHigh', 'meanDown', 'meanUp');
@@ -251,11 +252,11 @@ function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark,
   return claims;
 }
 
-function readText({ equals, share }: TextColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
+function readText({ equals, share }: TextColumnDraft, path: string, mark: DecimalMark, report: ReportProblem): Claim[] {
   const text = equals.trim().normalize('NFC');
-  note(`${path}.equals`, text === '' ? 'empty' : text.length > TEXT_LENGTH_MAX ? 'tooLong' : undefined);
-  const percent = Number(noted(readNumber(share, mark), `${path}.share`, 'share', note));
-  note(`${path}.share`, percent > 0 && percent <= 100 ? undefined : 'share');
+  report(`${path}.equals`, text === '' ? 'empty' : text.length > TEXT_LENGTH_MAX ? 'tooLong' : undefined);
+  const percent = Number(valueOrReport(readNumber(share, mark), `${path}.share`, 'share', report));
+  report(`${path}.share`, percent > 0 && percent <= 100 ? undefined : 'share');
   const bound = text || MISSING;
   return [
     { fact: 'mostFrequent', atLeast: bound },
@@ -264,20 +265,20 @@ function readText({ equals, share }: TextColumnDraft, path: string, mark: Decima
   ];
 }
 
-function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequestDraft, mark: DecimalMark, note: Note): Claim[] {
+function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequestDraft, mark: DecimalMark, report: ReportProblem): Claim[] {
   const claims: Claim[] = [];
   const time = (path: 'from' | 'to', text: string, edge: 'start' | 'end') =>
-    text.trim() === '' ? undefined : noted(readTime(text, edge), path, 'date', note);
+    text.trim() === '' ? undefined : valueOrReport(readTime(text, edge), path, 'date', report);
   const first = time('from', from, 'start');
   const last = time('to', to, 'end');
   if (first !== undefined) claims.push({ fact: 'earliest', atLeast: first?.text ?? MISSING });
   if (last !== undefined) claims.push({ fact: 'latest', atMost: last?.text ?? MISSING });
-  if (first && last && first.atMs > last.atMs) note('to', 'order');
+  if (first && last && first.atMs > last.atMs) report('to', 'order');
   const length = (path: 'minSpanDays' | 'longestGapMinutes', text: string, seconds: number): string | null => {
     if (text.trim() === '') return null;
-    const [count, scale] = exactDecimal(noted(readNumber(text, mark), path, 'notNumber', note) ?? '') ?? [0n, 1n];
-    note(path, count > 0n ? undefined : 'zero');
-    return count > 0n ? figureOf([count * BigInt(seconds), scale], { decimals: 3, digits: 1 }) : MISSING;
+    const [count, scale] = exactDecimal(valueOrReport(readNumber(text, mark), path, 'notNumber', report) ?? '') ?? [0n, 1n];
+    report(path, count > 0n ? undefined : 'zero');
+    return count > 0n ? formatRounded([count * BigInt(seconds), scale], { decimals: 3, digits: 1 }) : MISSING;
   };
   const span = length('minSpanDays', minSpanDays, DAY_SECONDS);
   if (span !== null) claims.push({ fact: 'span', atLeast: span });

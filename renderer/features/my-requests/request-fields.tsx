@@ -128,7 +128,7 @@ function Column({
 
 function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
   const t = useTexts('my-requests');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { unit, choices, note } = askedUnit(column.name.trim(), column.unit);
   const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
     <TextField
@@ -144,7 +144,7 @@ function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnD
     <>
       {field('low')}
       {field('high')}
-      {field('unit', note === null ? t('unitHelp') : inWords(note))}
+      {field('unit', note === null ? t('unitHelp') : localize(note))}
       {choices.length > 0 && (
         <Select
           label={t('unitMeant')}

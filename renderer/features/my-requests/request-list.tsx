@@ -26,14 +26,14 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
   const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
-  const words = useRequestText();
+  const describeRequest = useRequestText();
   const { result, pager } = usePage('requirement.mine', { search: query });
   const titleOf = useRequestTitle();
-  const leadOf = ({ words: asked, state, marketClosed, terms }: RequirementView) => {
+  const renderSubtitle = ({ words: asked, state, marketClosed, terms }: RequirementView) => {
     if (marketClosed && state !== 'closed') return t('marketClosed');
     // While a request is selected, the detail pane shows its conditions, and the list is too narrow for the price column.
     // So the subtitle shows the price instead.
-    return selected === null ? words(asked) : <Price wei={terms.price} at="now" />;
+    return selected === null ? describeRequest(asked) : <Price wei={terms.price} at="now" />;
   };
   const create = (
     <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'} icon={<Plus />}>
@@ -68,7 +68,7 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   id: 'words',
                   header: t('request'),
                   width: '3fr',
-                  cell: (request) => <TitleCell title={titleOf(request.words)}>{leadOf(request)}</TitleCell>,
+                  cell: (request) => <TitleCell title={titleOf(request.words)}>{renderSubtitle(request)}</TitleCell>,
                 },
                 {
                   id: 'state',

@@ -1,6 +1,6 @@
 /** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
-import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { DryRunView, RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -12,7 +12,7 @@ import { useConditionsText } from './request-words.ts';
 interface SampleProps {
   readonly files: readonly FileView[];
   /** The request's description. Null until the conditions are complete and have passed `requirement.check`. */
-  readonly words: RequirementWordsView | null;
+  readonly words: RequirementDescriptionView | null;
   readonly onAdd: (files: readonly FileView[]) => void;
   readonly onRemove: (file: FileView) => void;
 }
@@ -48,7 +48,7 @@ export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
 }
 
 /** Checks one sample file against the conditions, and shows the result. */
-function Trial({ file, words }: { readonly file: string; readonly words: RequirementWordsView }) {
+function Trial({ file, words }: { readonly file: string; readonly words: RequirementDescriptionView }) {
   const t = useTexts('my-requests');
   const { data, error } = useCall('file.try', { file, words });
   if (error !== null) return <ErrorPanel error={error} compact />;
@@ -63,18 +63,18 @@ function Trial({ file, words }: { readonly file: string; readonly words: Require
 }
 
 /** Explains why a sample file does not meet the conditions. */
-function Reasons({ words, trial }: { readonly words: RequirementWordsView; readonly trial: DryRunView }) {
+function Reasons({ words, trial }: { readonly words: RequirementDescriptionView; readonly trial: DryRunView }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const conditions = useConditionsText();
   const reasons = words.slots.flatMap((slot, index) => {
     const tried = trial.slots[index];
     if (tried === undefined || tried.column === null) return t('samples.noColumn', { column: slot.asks });
     if (!tried.fits) return t('samples.otherUnit', { column: slot.asks });
     const unit = trial.columns[tried.column]?.unit ?? '';
-    const missed = slot.claims.flatMap((claim, place) => {
-      const result = tried.claims[place];
+    const missed = slot.claims.flatMap((claim, claimIndex) => {
+      const result = tried.claims[claimIndex];
       if (result === undefined || result.holds) return [];
       const found = foundText(claim, unit, language, result);
       if (found === null) return t('samples.otherText', { column: slot.asks });
@@ -82,7 +82,7 @@ function Reasons({ words, trial }: { readonly words: RequirementWordsView; reado
       if (result.own === null) return t('samples.found', { condition, found });
       return t('samples.converted', { condition, found, bound: boundText(slot, claim, unit, language, result.own.bound) });
     });
-    return tried.doubt === null ? missed : [inWords(tried.doubt), ...missed];
+    return tried.doubt === null ? missed : [localize(tried.doubt), ...missed];
   });
   return [...new Set(reasons)].map((reason) => (
     <Text key={reason} size="small">

@@ -1,11 +1,11 @@
 /** Shows one sentence that summarizes what buyers have paid for similar requests. */
 
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins, Text } from '../../ui/index.ts';
 
-export function SimilarPrices({ words }: { readonly words: RequirementWordsView }) {
+export function SimilarPrices({ words }: { readonly words: RequirementDescriptionView }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
   const { data, isError } = useCall('market.prices', { words }, { keepPrevious: true });

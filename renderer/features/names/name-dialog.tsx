@@ -21,14 +21,16 @@ interface NameDialogProps {
 export function NameDialog({ choices, suggestion, onClose }: NameDialogProps) {
   const t = useTexts('names');
   const ofSettings = useTexts('settings');
-  const here = useProfile()?.delegate;
+  const localDelegateAddress = useProfile()?.delegate;
   const [name, setName] = useState(suggestion);
   const [chosen, setChosen] = useState<string | null>(null);
   const [isUnderstood, setUnderstood] = useState(false);
   const hasDelegate = chosen === '0';
   const request = async () => {
     const all = hasDelegate ? await call('delegate.list', {}) : [];
-    const delegates = all.filter(({ address, state }) => address === here && state === 'working').map(({ number }) => number);
+    const delegates = all
+      .filter(({ address, state }) => address === localDelegateAddress && state === 'working')
+      .map(({ number }) => number);
     await call('naming.request', { name, pseudonyms: [Number(chosen)], delegates });
   };
   const choose = (index: string) => {

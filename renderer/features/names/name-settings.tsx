@@ -17,33 +17,33 @@ import { NameState } from './name-state.tsx';
 export function NameSettings({ pseudonyms }: Pick<IdentityView, 'pseudonyms'>) {
   const t = useTexts('names');
   const ofSettings = useTexts('settings');
-  const here = useProfile()?.delegate;
+  const localDelegateAddress = useProfile()?.delegate;
   const { data: names, error } = useCall('naming.list', {});
   const delegates = useCall('delegate.list', {}).data;
   const [isAsking, setAsking] = useState(false);
   if (names === undefined) return <ErrorPanel error={error} compact />;
-  const delegate = delegates?.find(({ address, state }) => address === here && state === 'working');
+  const delegate = delegates?.find(({ address, state }) => address === localDelegateAddress && state === 'working');
   const nameAt = (address: string) => names.find((named) => named.address === address);
   const first = names.find(({ pseudonymIndex }) => pseudonymIndex === 0);
   const isDelegateMissing = first?.isFixed === true && delegate !== undefined && nameAt(delegate.address)?.name !== first.name;
-  const open = pseudonyms.filter(
+  const nameable = pseudonyms.filter(
     ({ index, address, isRevoked }) => !isRevoked && (!nameAt(address)?.isFixed || (index === 0 && isDelegateMissing)),
   );
   const holderOf = ({ address, pseudonymIndex }: NamingView) => {
     if (pseudonymIndex !== null) return ofSettings('pseudonym', { number: pseudonymIndex + 1 });
-    return address === here ? t('delegate') : (delegates?.find((other) => other.address === address)?.name ?? '');
+    return address === localDelegateAddress ? t('delegate') : (delegates?.find((other) => other.address === address)?.name ?? '');
   };
   return (
     <>
       <Rows>
         <SettingRow title={ofSettings('confirmed-name')} help={t(isDelegateMissing ? 'delegate.missing' : 'help')}>
-          {open.length > 0 && <Button onPress={() => setAsking(true)}>{t('ask')}</Button>}
+          {nameable.length > 0 && <Button onPress={() => setAsking(true)}>{t('ask')}</Button>}
         </SettingRow>
         {[...Map.groupBy(names, ({ state, name }) => `${state} ${name}`)].map(
           ([key, group]) => group[0] && <NameRow key={key} naming={group[0]} holders={group.map(holderOf)} />,
         )}
       </Rows>
-      {isAsking && <NameDialog choices={open} suggestion={names.at(-1)?.name ?? ''} onClose={() => setAsking(false)} />}
+      {isAsking && <NameDialog choices={nameable} suggestion={names.at(-1)?.name ?? ''} onClose={() => setAsking(false)} />}
     </>
   );
 }

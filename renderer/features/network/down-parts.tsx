@@ -16,7 +16,7 @@ export function DownParts({ groups, storage, isPkgDown }: DownPartsProps) {
   const t = useTexts('network');
   const validators = (isAffected: (state: string) => boolean) =>
     groups.flatMap((members, index) => {
-      const affected = members.flatMap(({ state }, place) => (isAffected(state) ? [place + 1] : []));
+      const affected = members.flatMap(({ state }, memberIndex) => (isAffected(state) ? [memberIndex + 1] : []));
       if (affected.length === members.length) return [t('part.validator', { number: index + 1 })];
       return affected.map((member) => t('part.member', { group: index + 1, member }));
     });

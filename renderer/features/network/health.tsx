@@ -11,37 +11,37 @@ import { DownParts } from './down-parts.tsx';
 import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', unknown: 'warning', down: 'danger' } as const;
-const often = { everyMs: HEALTH_REFRESH_MS };
+const polling = { everyMs: HEALTH_REFRESH_MS };
 
 /**
  * Matches the codes of maintenance findings.
  * This notice omits them, because the Overview screen shows each one beside the controls that fix it.
  */
-const upkeep = /^(backup-|development-keys|not-reached)/;
+const maintenanceCodes = /^(backup-|development-keys|not-reached)/;
 
 /** `children` are extra lines about fault tolerance. They show only while the network is known to work. */
 export function Health({ network, children }: { readonly network: OwnNetworkView; readonly children?: ReactNode }) {
   const { id: networkId, state } = network;
   const t = useTexts('network');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const health = useNetworkHealth(network);
-  const validators = useCall('ownNetwork.validators', { networkId }, often);
-  const storage = useCall('ownNetwork.proxies', { networkId }, often);
+  const validators = useCall('ownNetwork.validators', { networkId }, polling);
+  const storage = useCall('ownNetwork.proxies', { networkId }, polling);
   const services = useCall('app.services', {});
   // If the whole network runs on one node, all its services fail together.
   // Counting spare validators and storage nodes would then be misleading.
   const isLoneNode = useIsAlone(network) && network.isNode;
   const upgrade = health.data?.findings.find(({ code }) => code === 'ledger-upgrading');
-  if (upgrade !== undefined && state === 'starting') return <Notice title={inWords(upgrade.what)}>{inWords(upgrade.remedy)}</Notice>;
+  if (upgrade !== undefined && state === 'starting') return <Notice title={localize(upgrade.what)}>{localize(upgrade.remedy)}</Notice>;
   const error = health.error ?? validators.error ?? storage.error ?? services.error;
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (health.data === undefined || validators.data === undefined || storage.data === undefined || services.data === undefined)
     return <Skeleton lines={2} />;
   const { trading, spare, waitedSeconds, toleratesCompanyFailure } = health.data;
-  const findings = health.data.findings.filter(({ code }) => !upkeep.test(code));
-  const standing = standingOf(trading, findings);
+  const findings = health.data.findings.filter(({ code }) => !maintenanceCodes.test(code));
+  const level = classifyHealth(trading, findings);
   if (trading !== 'possible' && state === 'starting') return <Notice title={t('health.starting')} />;
-  const ownRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
+  const isOwnPkgRunning = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
   const tolerance = (
     <>
       {spare.validators !== null && <p>{t('spareMembers', { count: spare.validators })}</p>}
@@ -51,13 +51,13 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
     </>
   );
   return (
-    <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
+    <Notice kind={kinds[level]} title={t(`health.${level}`)}>
       <Stack gap={2}>
-        <DownParts groups={validators.data.groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!ownRuns} />
+        <DownParts groups={validators.data.groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!isOwnPkgRunning} />
         {findings.map(({ company, what, remedy }) => (
-          <p key={`${company} ${inWords(what)}`}>
+          <p key={`${company} ${localize(what)}`}>
             {company !== null && <strong>{company}: </strong>}
-            {inWords(what)} {inWords(remedy)}
+            {localize(what)} {localize(remedy)}
           </p>
         ))}
         {trading === 'possible' && (
@@ -71,7 +71,7 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   );
 }
 
-function standingOf(trading: NetworkHealth['trading'], findings: NetworkHealth['findings']): keyof typeof kinds {
+function classifyHealth(trading: NetworkHealth['trading'], findings: NetworkHealth['findings']): keyof typeof kinds {
   if (trading !== 'possible') return trading === 'stopped' ? 'down' : 'unknown';
   if (findings.some(({ code }) => code.endsWith('-offline'))) return 'weakened';
   return findings.some(({ severity }) => severity === 'warning') ? 'troubled' : 'working';

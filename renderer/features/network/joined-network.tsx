@@ -66,8 +66,8 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
 function Problem({ problem, status }: { readonly problem: NetworkProblem; readonly status: NetworkStatusView }) {
   const t = useTexts('network');
   const language = useLanguage();
-  const inWords = useLocalizedText();
-  const explanation = explainParts(partsBehind(problem, status.connection)).map(inWords);
+  const localize = useLocalizedText();
+  const explanation = explainParts(partsBehind(problem, status.connection)).map(localize);
   const reachable = status.proxies.filter((proxy) => proxy.reachable).length;
   return (
     <Notice kind={problem === 'someProxies' || problem === 'someAuthorities' ? 'info' : 'warning'} title={t(`problem.${problem}`)}>

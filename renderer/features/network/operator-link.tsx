@@ -2,12 +2,12 @@
 import { useEffect } from 'react';
 import { useLocation } from 'wouter';
 import { chooseNetwork } from './network-choice.tsx';
-import { operatorPlace } from './operator-paths.ts';
+import { resolveOperatorRoute } from './operator-paths.ts';
 
 export function OperatorLink() {
   const [path, navigate] = useLocation();
   useEffect(() => {
-    const { to, networkId } = operatorPlace(path);
+    const { to, networkId } = resolveOperatorRoute(path);
     if (networkId !== undefined) chooseNetwork(networkId);
     navigate(to, { replace: true });
   }, [path, navigate]);

@@ -3,7 +3,7 @@
  * A path under `/network` can include a network id, as in `/network/<id>/members`.
  */
 
-const fixed = new Map([
+const fixedRoutes = new Map([
   ['/pkg', '/members'],
   ['/proxy', '/storage'],
   ['/network/joined', '/settings/network'],
@@ -12,8 +12,8 @@ const fixed = new Map([
 ]);
 
 /** Returns the route for a path, and the network id if the path has one. */
-export function operatorPlace(path: string): { readonly to: string; readonly networkId?: string } {
-  const known = fixed.get(path);
+export function resolveOperatorRoute(path: string): { readonly to: string; readonly networkId?: string } {
+  const known = fixedRoutes.get(path);
   if (known !== undefined) return { to: known };
   const [, , networkId, view = 'overview', ...rest] = path.split('/');
   const to = ['overview', 'members', 'validators', 'authorities'].includes(view) ? `/${view}` : ['/advanced', view, ...rest].join('/');

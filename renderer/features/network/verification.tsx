@@ -21,7 +21,7 @@ const everyMs = 10_000;
 
 export function Verification() {
   const t = useTexts('network');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const hasDelegate = Boolean(useTrader()?.delegate);
   const own = useCall('network.verification', {}, { everyMs });
   const delegated = useCall('network.verification', { ofDelegate: true }, { everyMs, enabled: hasDelegate });
@@ -43,7 +43,7 @@ export function Verification() {
         kind={deceived && !stopped ? 'warning' : kind}
         action={stopped && <Button onPress={() => setAsking(true)}>{t('anchor.open')}</Button>}
       >
-        {inWords(summary)}
+        {localize(summary)}
       </Notice>
       <ConfirmDialog
         isOpen={isAsking}

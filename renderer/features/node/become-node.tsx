@@ -7,13 +7,13 @@ import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { freePorts, PortFields, portsIn } from './port-fields.tsx';
+import { freePorts, PortFields, parsePorts } from './port-fields.tsx';
 
 export function BecomeNode({ networkId }: { readonly networkId: string }) {
   const t = useTexts('node');
   const [isOpen, setOpen] = useState(false);
   const [typed, setTyped] = useState(freePorts);
-  const ports = portsIn(typed);
+  const ports = parsePorts(typed);
   return (
     <>
       <Button onPress={() => setOpen(true)}>{t('become')}</Button>

@@ -12,7 +12,7 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Checkbox, Notice, Text } from '../../ui/index.ts';
 import { useNodeStatus } from './node-status.ts';
 import { PlanDialog } from './plan-dialog.tsx';
-import { freePorts, PortFields, portsIn } from './port-fields.tsx';
+import { freePorts, PortFields, parsePorts } from './port-fields.tsx';
 
 interface ChangeProps {
   readonly network: OwnNetworkView;
@@ -26,11 +26,11 @@ interface ChangeProps {
 
 export function ChangeNodes({ network, seen, title, names, change: { add, remove, name }, onClose }: ChangeProps) {
   const t = useTexts('authorities');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [typed, setTyped] = useState(freePorts);
   const [handsOver, setHandsOver] = useState(false);
   const isSole = seen.members.length === 1;
-  const ports = portsIn(typed);
+  const ports = parsePorts(typed);
   const { id: networkId, isNode } = network;
   // In the hand-over, the network's creator passes control to the authorities.
   // If the network file already lists nodes, the hand-over has taken place.
@@ -43,7 +43,7 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
   if (fault !== null || seen.needsSplit)
     return (
       <PlanDialog title={title} onPropose={null} onClose={onClose}>
-        <Notice kind="warning">{fault === null ? t('split.first') : t('impossible', { reason: inWords(fault) })}</Notice>
+        <Notice kind="warning">{fault === null ? t('split.first') : t('impossible', { reason: localize(fault) })}</Notice>
       </PlanDialog>
     );
   const propose =
@@ -52,7 +52,7 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
       if (!isNode) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(name !== undefined && { name }) });
       return call('ownNetwork.changeNodes', { networkId, add, remove, locksOutOlderMembers, handsOver });
     });
-  const limits = layoutLimits(next.length).map((limit) => inWords(limit));
+  const limits = layoutLimits(next.length).map((limit) => localize(limit));
   return (
     <PlanDialog title={title} onPropose={needsHandOver && !handsOver ? null : propose} onClose={onClose} isDanger={add.length === 0}>
       <Text strong>{t('next', { count: next.length, names: next.join(', ') })}</Text>

@@ -15,7 +15,7 @@ const unknown = '–';
 
 export function CompanyTable({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { data, error } = useNodeStatus(network);
   const { companies = [], limits = [] } = (error === null && data) || {};
   const count = (value: number | null) => (value === null ? unknown : <Count value={value} />);
@@ -37,7 +37,7 @@ export function CompanyTable({ network }: { readonly network: OwnNetworkView }) 
         <SwitchOff network={network} />
         {limits.length > 0 && (
           <Text size="small" tone="quiet">
-            {limits.map((limit) => inWords(limit)).join(' ')}
+            {limits.map((limit) => localize(limit)).join(' ')}
           </Text>
         )}
       </Stack>

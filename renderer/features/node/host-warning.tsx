@@ -6,8 +6,8 @@ import { useLocalizedText } from '../../app/texts.ts';
 import { Notice, useSettled } from '../../ui/index.ts';
 
 export function HostWarning({ host }: { readonly host: string }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   // Wait for a pause in the typing. A half-typed host name has no dot yet, so it would look private.
   const warning = hostWarning(useSettled(host.trim()));
-  return warning && <Notice kind="warning">{inWords(warning)}</Notice>;
+  return warning && <Notice kind="warning">{localize(warning)}</Notice>;
 }

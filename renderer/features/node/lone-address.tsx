@@ -16,9 +16,9 @@ export function LoneAddress({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
   const networkId = network.id;
   const file = useCall('ownNetwork.file', { networkId }).data;
-  const seen = useCall('ownNetwork.authorities', { networkId }).data;
+  const authorities = useCall('ownNetwork.authorities', { networkId }).data;
   if (file?.hasNodes) return <NodeAddress network={network} />;
-  if (!file?.ownChain || seen === undefined || seen.needsSplit) return null;
+  if (!file?.ownChain || authorities === undefined || authorities.needsSplit) return null;
   return (
     <Section title={t('address')} lead={t('onePort.lead')}>
       <Row>
@@ -30,25 +30,25 @@ export function LoneAddress({ network }: { readonly network: OwnNetworkView }) {
 
 function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const status = useNodeStatus(network);
   return (
     <Query result={status}>
-      {(seen) => {
-        const { origin, protocol } = new URL(seen.address);
+      {(nodeStatus) => {
+        const { origin, protocol } = new URL(nodeStatus.address);
         const warning = addressWarning([origin]);
-        const unreached = seen.findings.find(({ code }) => code === 'not-reached');
+        const unreached = nodeStatus.findings.find(({ code }) => code === 'not-reached');
         const facts = [
           { label: t('address.members'), value: origin },
-          { label: t('address.firewall'), value: t('address.port', { port: String(seen.port) }) },
-          { label: t('address.reached'), value: <LastReached reach={seen.reach} /> },
+          { label: t('address.firewall'), value: t('address.port', { port: String(nodeStatus.port) }) },
+          { label: t('address.reached'), value: <LastReached reach={nodeStatus.reach} /> },
         ];
         return (
-          <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={seen} isAlone />}>
+          <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={nodeStatus} isAlone />}>
             <Stack gap={3}>
               {protocol === 'https:' && <KeyValueList items={facts} />}
-              {warning !== null && <Notice>{inWords(warning)}</Notice>}
-              {warning === null && unreached && <Notice>{`${inWords(unreached.what)} ${inWords(unreached.remedy)}`}</Notice>}
+              {warning !== null && <Notice>{localize(warning)}</Notice>}
+              {warning === null && unreached && <Notice>{`${localize(unreached.what)} ${localize(unreached.remedy)}`}</Notice>}
             </Stack>
           </Section>
         );

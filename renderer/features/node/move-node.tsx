@@ -9,7 +9,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
 import { HostWarning } from './host-warning.tsx';
 import { PlanDialog } from './plan-dialog.tsx';
-import { PortFields, portsIn } from './port-fields.tsx';
+import { PortFields, parsePorts } from './port-fields.tsx';
 
 interface MoveProps {
   readonly networkId: string;
@@ -35,7 +35,7 @@ function MoveDialog({ networkId, seen, isAlone, onClose }: MoveProps & { readonl
   const [host, setHost] = useState(isLocal ? '' : hostname);
   const [newCertificate, setNewCertificate] = useState(false);
   const [typed, setTyped] = useState({ port: String(seen.port), validatorPort: String(seen.validatorPort) });
-  const ports = host.trim() === '' ? null : portsIn(typed);
+  const ports = host.trim() === '' ? null : parsePorts(typed);
   return (
     <PlanDialog
       title={t('move')}

@@ -12,7 +12,7 @@ import { PlanDialog } from './plan-dialog.tsx';
 
 export function NodeChanges({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const status = useNodeStatus(network).data;
   const isAlone = useIsAlone(network) === true;
   const [isAsked, setAsked] = useState(false);
@@ -24,9 +24,9 @@ export function NodeChanges({ network }: { readonly network: OwnNetworkView }) {
   return (
     <>
       {status.changes.map(({ id, code, isApproved, step, error }) => (
-        <Notice key={id} kind={error === null ? 'info' : 'warning'} title={inWords(step)}>
+        <Notice key={id} kind={error === null ? 'info' : 'warning'} title={localize(step)}>
           <p>{isApproved ? t(isAlone ? 'change.running.alone' : 'change.running') : t('change.code', { code })}</p>
-          {error !== null && <p>{t('change.error', { reason: inWords(error) })}</p>}
+          {error !== null && <p>{t('change.error', { reason: localize(error) })}</p>}
         </Notice>
       ))}
       {status.membership === 'outdated' && status.changes.length === 0 && (

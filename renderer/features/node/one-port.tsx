@@ -9,7 +9,7 @@ import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
 import { PlanDialog } from './plan-dialog.tsx';
-import { freePorts, PortFields, portsIn } from './port-fields.tsx';
+import { freePorts, PortFields, parsePorts } from './port-fields.tsx';
 
 export function OnePort({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
@@ -28,7 +28,7 @@ function OnePortDialog({ network, onClose }: { readonly network: OwnNetworkView;
   const [name, setName] = useState(network.name);
   const [typed, setTyped] = useState(freePorts);
   const [handsOver, setHandsOver] = useState(false);
-  const ports = portsIn(typed);
+  const ports = parsePorts(typed);
   const move = async (locksOutOlderMembers: boolean) => {
     if (ports !== null) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(!isNode && { name }), staysAlone: true });
     const { address } = await call('ownNetwork.status', { networkId });

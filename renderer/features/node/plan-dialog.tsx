@@ -23,7 +23,7 @@ interface PlanProps {
 
 export function PlanDialog({ title, onPropose, onClose, isDanger = false, isAlone = false, children }: PlanProps) {
   const t = useTexts('authorities');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [warning, setWarning] = useState<string | null>(null);
   const [isConfirmed, setConfirmed] = useState(false);
   const propose = async () => {
@@ -35,7 +35,7 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, isAlon
     } catch (error) {
       const { code, what } = errorViewOf(error);
       if (code !== 'PLAN_NEEDS_CONFIRMATION') throw error;
-      setWarning(inWords(what));
+      setWarning(localize(what));
     }
   };
   const { mutate, isPending, error } = useMutation({ mutationFn: propose });

@@ -13,7 +13,7 @@ export const freePorts: TypedPorts = { port: '', validatorPort: '' };
 export const isPort = (text: string) => /^\d*$/.test(text) && Number(text) <= 65_535;
 
 /** Converts the typed ports to numbers, with 0 for an empty field. Returns null if a field is invalid. */
-export function portsIn({ port, validatorPort }: TypedPorts) {
+export function parsePorts({ port, validatorPort }: TypedPorts) {
   return isPort(port) && isPort(validatorPort) ? { port: Number(port), validatorPort: Number(validatorPort) } : null;
 }
 

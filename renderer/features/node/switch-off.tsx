@@ -6,13 +6,13 @@ import { useNodeStatus } from './node-status.ts';
 
 export function SwitchOff({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { data, error, isFetchedAfterMount } = useNodeStatus(network);
   // Never show a cached result, because it might say that shutting down is safe when that has since changed.
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (data === undefined || !isFetchedAfterMount) return <Skeleton lines={2} />;
   const { answer } = data.switchOff;
-  const reasons = data.switchOff.reasons.map((reason) => inWords(reason));
+  const reasons = data.switchOff.reasons.map((reason) => localize(reason));
   return (
     <Notice kind={answer === 'no' ? 'warning' : 'info'} title={t(`switchOff.${answer}`)}>
       <Stack gap={1}>

@@ -22,11 +22,13 @@ export function YourNode({ network }: { readonly network: OwnNetworkView }) {
   return (
     <Section title={t('title')} lead={t('lead')}>
       <Query result={status}>
-        {(seen) => (
+        {(nodeStatus) => (
           <Stack gap={3}>
-            {seen.membership === 'unlisted' && <Notice title={t('unlisted')}>{t('unlisted.text')}</Notice>}
-            <OwnAddress address={seen.address} validatorPort={seen.validatorPort}>
-              {['listed', 'outdated'].includes(seen.membership) && <MoveNode networkId={network.id} seen={seen} isAlone={false} />}
+            {nodeStatus.membership === 'unlisted' && <Notice title={t('unlisted')}>{t('unlisted.text')}</Notice>}
+            <OwnAddress address={nodeStatus.address} validatorPort={nodeStatus.validatorPort}>
+              {['listed', 'outdated'].includes(nodeStatus.membership) && (
+                <MoveNode networkId={network.id} seen={nodeStatus} isAlone={false} />
+              )}
             </OwnAddress>
           </Stack>
         )}
@@ -37,9 +39,10 @@ export function YourNode({ network }: { readonly network: OwnNetworkView }) {
 
 function NoNode({ networkId }: { readonly networkId: string }) {
   const t = useTexts('node');
-  const seen = useCall('ownNetwork.authorities', { networkId }).data;
+  const authorities = useCall('ownNetwork.authorities', { networkId }).data;
   const file = useCall('ownNetwork.file', { networkId }).data;
-  if (!file?.ownChain || seen === undefined || seen.needsSplit || !seen.members.some(({ isOwn }) => isOwn)) return null;
+  if (!file?.ownChain || authorities === undefined || authorities.needsSplit || !authorities.members.some(({ isOwn }) => isOwn))
+    return null;
   return (
     <Section title={t('title')} lead={t('none')}>
       <Row>

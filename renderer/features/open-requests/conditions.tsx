@@ -4,7 +4,7 @@
  */
 import { Check, CircleHelp, PackageSearch, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { DryRunView, RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { type Condition, type ConditionRow, conditionRows, type Stretch } from '../../model/condition-rows.ts';
@@ -15,7 +15,7 @@ const marks = { holds: <Check />, proved: <Check />, doubted: <CircleHelp />, 'd
 type State = keyof typeof marks;
 
 interface ConditionsProps {
-  readonly words: RequirementWordsView;
+  readonly words: RequirementDescriptionView;
   /**
    * The result of checking the owner's data against the request.
    * If set, the rows also show the owner's values, and whether they meet each condition.
@@ -24,7 +24,7 @@ interface ConditionsProps {
   /** Marks which conditions an offer proves, and which are checked after delivery. */
   readonly isProved?: boolean;
   /** Returns extra content to show below the name of the requested column at `index`. */
-  readonly belowName?: (place: number) => ReactNode;
+  readonly belowName?: (index: number) => ReactNode;
 }
 
 export function ConditionRows({ words, trial, isProved = false, belowName }: ConditionsProps) {
@@ -45,8 +45,8 @@ export function ConditionRows({ words, trial, isProved = false, belowName }: Con
             {row.place !== null && belowName?.(row.place)}
           </div>
           <div className={styles.conditions}>
-            {[...row.conditions.entries()].map(([place, condition]) => (
-              <Line key={place} condition={condition} state={stateOf(row, condition)} />
+            {[...row.conditions.entries()].map(([index, condition]) => (
+              <Line key={index} condition={condition} state={stateOf(row, condition)} />
             ))}
             {row.slot.claims.length === 0 && <span className={styles.label}>{t('row.any')}</span>}
           </div>

@@ -10,7 +10,7 @@ import { Redirect } from 'wouter';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
-import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { DryRunView, MatchView, RequirementDescriptionView, RequirementView } from '../../../core/operations/requests.ts';
 import { columnsAsked } from '../../../core/proofs/conditions/columns-asked.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -38,9 +38,9 @@ import { Conditions, UntriedConditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
 import { lacksOnlyUnits } from './matching.ts';
 
-interface Asked {
+interface RequestProps {
   readonly requirement: RequirementView;
-  readonly words: RequirementWordsView;
+  readonly words: RequirementDescriptionView;
 }
 
 /**
@@ -54,7 +54,7 @@ const SHOWN_AT_FIRST = 3;
 const SHOWN_ON_A_PAGE = 20;
 
 /** Lists the datasets, or only the dataset `datasetId`, and preselects the best match. */
-export function DatasetMatch({ datasetId, ...asked }: Asked & { readonly datasetId: string | null }) {
+export function DatasetMatch({ datasetId, ...asked }: RequestProps & { readonly datasetId: string | null }) {
   const t = useTexts('open-requests');
   const { requestId } = asked.requirement;
   const [showsAll, setShowsAll] = useState(false);
@@ -124,7 +124,7 @@ function verdictKey({ verdict, onlyAsPart }: MatchView, confirmed: Confirmed): s
   return shown === 'meets' && onlyAsPart ? 'match.as-part' : `match.${shown}`;
 }
 
-function ImportFor({ requirement }: Asked) {
+function ImportFor({ requirement }: RequestProps) {
   const t = useTexts('open-requests');
   return (
     <LinkButton to={`/datasets/import/for/${requirement.requestId}`} kind="primary" icon={<FileUp />}>
@@ -133,7 +133,7 @@ function ImportFor({ requirement }: Asked) {
   );
 }
 
-interface TrialProps extends Asked {
+interface TrialProps extends RequestProps {
   readonly match: MatchView;
   readonly onConfirmed: (confirmed: Confirmed) => void;
 }
@@ -164,7 +164,7 @@ function Trial({ match, onConfirmed, ...asked }: TrialProps) {
  */
 function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { readonly dataset: DatasetView }) {
   const t = useTexts('open-requests');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { requestId } = asked.requirement;
   // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
@@ -192,7 +192,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   return (
     <>
       <MisreadUnits dataset={dataset} />
-      {noPart !== null && <Fails {...asked} reason={inWords(noPart.what)} change={change} />}
+      {noPart !== null && <Fails {...asked} reason={localize(noPart.what)} change={change} />}
       {(noPart === null ? trial : whole).isError && <UntriedConditions words={asked.words} />}
       <Query result={noPart === null ? trial : whole}>
         {(result) => (
@@ -238,7 +238,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   );
 }
 
-function Fails({ reason, change, ...asked }: Asked & { readonly reason: string; readonly change: ReactNode }) {
+function Fails({ reason, change, ...asked }: RequestProps & { readonly reason: string; readonly change: ReactNode }) {
   const t = useTexts('open-requests');
   return (
     <Step kind="info" title={t('dry-run.fails')} text={`${reason} ${t('dry-run.fails-text')}`.trim()}>
@@ -248,7 +248,7 @@ function Fails({ reason, change, ...asked }: Asked & { readonly reason: string; 
   );
 }
 
-interface NextStepProps extends Asked {
+interface NextStepProps extends RequestProps {
   readonly match: MatchView;
   readonly dataset: DatasetView;
   readonly result: DryRunView;
@@ -264,9 +264,9 @@ interface NextStepProps extends Asked {
 
 function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, onConfirm, ...asked }: NextStepProps) {
   const t = useTexts('open-requests');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { verdict } = match;
-  const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
+  const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : localize(doubt))).join(' ');
   // Store the text of the warnings that the owner accepted. If other columns lead to other warnings, the owner must accept those too.
   const [accepted, setAccepted] = useState('');
   if (verdict === 'answered' || (!isChanged && (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered'))) {
@@ -325,7 +325,7 @@ function AddUnits({
   words,
   datasetId,
   result,
-}: Asked & { readonly datasetId: string; readonly result: DryRunView }) {
+}: RequestProps & { readonly datasetId: string; readonly result: DryRunView }) {
   const t = useTexts('open-requests');
   const copying = useTask('dataset.copyWithUnits');
   const copyId = copying.value?.datasetId;

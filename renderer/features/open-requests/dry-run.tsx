@@ -1,6 +1,6 @@
 /** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { DryRunView, RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -10,7 +10,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { ConditionRows } from './conditions.tsx';
 
 /** Shows the conditions alone, for when there is no dry run to compare them with. */
-export function UntriedConditions({ words }: { readonly words: RequirementWordsView }) {
+export function UntriedConditions({ words }: { readonly words: RequirementDescriptionView }) {
   const t = useTexts('open-requests');
   return (
     <Section title={t('conditions')}>
@@ -30,7 +30,7 @@ export function Conditions({
   onChoose,
 }: {
   readonly result: DryRunView;
-  readonly words: RequirementWordsView;
+  readonly words: RequirementDescriptionView;
   readonly isOpen: boolean;
   readonly onChoose: (columns: (number | null)[]) => void;
 }) {
@@ -38,10 +38,10 @@ export function Conditions({
   // A column can fill only one slot, so remove it from any other slot.
   const choose = (slot: number, column: number) =>
     onChoose(result.slots.map((tried, index) => (index === slot ? column : tried.column === column ? null : tried.column)));
-  const choice = (place: number) => {
-    const slot = words.slots[place];
-    const tried = result.slots[place];
-    return slot && tried && <OwnColumn slot={slot} tried={tried} all={result.columns} onChoose={(column) => choose(place, column)} />;
+  const choice = (index: number) => {
+    const slot = words.slots[index];
+    const tried = result.slots[index];
+    return slot && tried && <OwnColumn slot={slot} tried={tried} all={result.columns} onChoose={(column) => choose(index, column)} />;
   };
   return (
     <Disclosure title={t('conditions')} isOpen={isOpen}>

@@ -81,7 +81,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
             <OfferSummary contents={contents} source={dataset} terms={terms} hasOriginal={original} preview={preview} />
             <Disclosure title={t(contents.original === null ? 'make.add' : 'make.add-file')}>
               <Stack gap={4}>
-                <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
+                <OriginalFileCheckbox file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
                 <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
               </Stack>
             </Disclosure>
@@ -126,7 +126,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
 }
 
 /** The checkbox that adds the original imported file to the offer. It is disabled if `onTick` is null. */
-function Original({
+function OriginalFileCheckbox({
   file,
   isTicked,
   onTick,

@@ -4,7 +4,7 @@
  */
 
 import type { ColumnView } from '../../../core/operations/datasets.ts';
-import type { DryRunView, OpenRequestView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { DryRunView, OpenRequestView, RequirementDescriptionView, RequirementView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
@@ -22,9 +22,9 @@ export function closedBecause(
 }
 
 /** Returns whether missing units are the only reason why the tried columns do not measure what the request asks for. */
-export function lacksOnlyUnits(words: RequirementWordsView, { slots, columns }: DryRunView): boolean {
-  const unfit = words.slots.flatMap((slot, place) =>
-    slots[place]?.fits ? [] : { slot, own: columns.find(({ source }) => source === slots[place]?.column) },
+export function lacksOnlyUnits(requirement: RequirementDescriptionView, { slots, columns }: DryRunView): boolean {
+  const unfit = requirement.slots.flatMap((slot, index) =>
+    slots[index]?.fits ? [] : { slot, own: columns.find(({ source }) => source === slots[index]?.column) },
   );
   return (
     unfit.length > 0 &&

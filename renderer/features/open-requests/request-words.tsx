@@ -3,7 +3,7 @@
  * units.
  */
 
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { requirementSentence, sentenceText } from '../../model/requirement-sentence.ts';
@@ -13,14 +13,14 @@ import { Notice } from '../../ui/index.ts';
  * Returns a function that formats a request's conditions as plain text.
  * If the request has no valid description, the function returns a warning text instead.
  */
-export function useRequestText(): (words: RequirementWordsView | null) => string {
+export function useRequestText(): (requirement: RequirementDescriptionView | null) => string {
   const t = useTexts('open-requests');
   const language = useLanguage();
-  return (words) =>
-    words === null
+  return (requirement) =>
+    requirement === null
       ? t('no-words')
       : sentenceText(
-          requirementSentence(words, (key, values) => t(key, values ?? {}), language),
+          requirementSentence(requirement, (key, values) => t(key, values ?? {}), language),
           language,
         );
 }
@@ -29,8 +29,8 @@ export function useRequestText(): (words: RequirementWordsView | null) => string
  * Warns if a request was published with a unit that is interpreted differently than the buyer probably meant.
  * Suitable data would then not match the request.
  */
-export function MisreadRequest({ words }: { readonly words: RequirementWordsView | null }) {
-  const inWords = useLocalizedText();
+export function MisreadRequest({ words }: { readonly words: RequirementDescriptionView | null }) {
+  const localize = useLocalizedText();
   const sentences = words?.slots.flatMap((slot) => misreadUnit(slot) ?? []) ?? [];
-  return sentences.length > 0 && <Notice kind="warning">{sentences.map((sentence) => inWords(sentence)).join(' ')}</Notice>;
+  return sentences.length > 0 && <Notice kind="warning">{sentences.map((sentence) => localize(sentence)).join(' ')}</Notice>;
 }

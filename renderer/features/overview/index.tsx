@@ -120,21 +120,21 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
           )}
         </WhileRunning>
         <Backup network={network} kind={kindOf('backup')} />
-        {network.lastBackupAtMs !== null && <Upkeep finding={findings.find(({ code }) => code === 'backup-outdated')} />}
+        {network.lastBackupAtMs !== null && <MaintenanceNotice finding={findings.find(({ code }) => code === 'backup-outdated')} />}
         {whenUp.enabled && <LastDay network={network} />}
         {authorityRuns && <WebhookSection networkId={networkId} />}
-        <Upkeep finding={findings.find(({ code }) => code === 'development-keys')} />
+        <MaintenanceNotice finding={findings.find(({ code }) => code === 'development-keys')} />
       </Stack>
     </Page>
   );
 }
 
-function Upkeep({ finding }: { readonly finding: Finding | undefined }) {
-  const inWords = useLocalizedText();
+function MaintenanceNotice({ finding }: { readonly finding: Finding | undefined }) {
+  const localize = useLocalizedText();
   if (finding === undefined) return null;
   return (
-    <Notice kind={finding.severity === 'info' ? 'info' : 'warning'} title={inWords(finding.what)}>
-      {inWords(finding.remedy)}
+    <Notice kind={finding.severity === 'info' ? 'info' : 'warning'} title={localize(finding.what)}>
+      {localize(finding.remedy)}
     </Notice>
   );
 }

@@ -27,7 +27,7 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
               <Stack gap={3}>
                 <div className={styles.rows}>
                   {kinds.map((kind) => (
-                    <Strip key={kind} kind={kind} spans={spans} nowMs={nowMs} />
+                    <UptimeStrip key={kind} kind={kind} spans={spans} nowMs={nowMs} />
                   ))}
                   <div className={styles.axis} aria-hidden>
                     {hoursAgo.map((hours) => (
@@ -54,11 +54,11 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
   );
 }
 
-function Strip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; readonly spans: DaySpans; readonly nowMs: number }) {
+function UptimeStrip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; readonly spans: DaySpans; readonly nowMs: number }) {
   const t = useTexts('overview');
   const outages = outagesIn(spans).filter((outage) => outage.kind === kind);
   const gaps = gapsIn(spans);
-  const place = ({ fromMs, toMs }: { fromMs: number; toMs: number }) => ({
+  const positionStyle = ({ fromMs, toMs }: { fromMs: number; toMs: number }) => ({
     insetInlineEnd: `${(100 * (nowMs - toMs)) / dayMs}%`,
     inlineSize: `${(100 * (toMs - fromMs)) / dayMs}%`,
   });
@@ -71,13 +71,13 @@ function Strip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; rea
         className={styles.strip}
       >
         {spans.map((span) => (
-          <span key={`${span.fromMs} ${span.toMs}`} className={styles.up} style={place(span)} />
+          <span key={`${span.fromMs} ${span.toMs}`} className={styles.up} style={positionStyle(span)} />
         ))}
         {gaps.map((gap) => (
-          <span key={`gap ${gap.fromMs}`} className={styles.unknown} style={place(gap)} />
+          <span key={`gap ${gap.fromMs}`} className={styles.unknown} style={positionStyle(gap)} />
         ))}
         {outages.map((outage) => (
-          <span key={`${outage.number} down ${outage.fromMs}`} className={styles.down} style={place(outage)} />
+          <span key={`${outage.number} down ${outage.fromMs}`} className={styles.down} style={positionStyle(outage)} />
         ))}
       </div>
     </>

@@ -23,7 +23,7 @@ import {
 } from '../../ui/index.ts';
 import styles from './overview.module.css';
 
-const intervals = [1, 6, 12, 24, 168];
+const intervalHours = [1, 6, 12, 24, 168];
 
 /** Returns the query for the backup schedule. It polls, because no event reports that a backup has become overdue. */
 export const useSchedule = (networkId: string) => useCall('ownNetwork.schedule', { networkId }, { everyMs: 15_000 });
@@ -135,7 +135,10 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
           label={t('schedule.interval')}
           value={String(everyHours)}
           onChange={(hours) => setEveryHours(Number(hours))}
-          options={[...new Set([...intervals, everyHours])].map((count) => ({ id: String(count), label: t('schedule.every', { count }) }))}
+          options={[...new Set([...intervalHours, everyHours])].map((count) => ({
+            id: String(count),
+            label: t('schedule.every', { count }),
+          }))}
         />
         <NumberField
           label={t('schedule.keep')}

@@ -48,7 +48,7 @@ export function ColumnPicker({ columns, fixed, draft, onChange }: PickerProps) {
     columns.map(({ source, name, unit }) => ({ name: columnName({ title: name, unit }), number: source + 1 })),
   );
   const found = columns
-    .map((column, place) => ({ column, label: labels[place] as string }))
+    .map((column, index) => ({ column, label: labels[index] as string }))
     .filter(({ column, label }) => matches(search, label, draft.changes[column.source]?.title));
   const tick = (positions: readonly number[], isTicked: boolean) => {
     const others = draft.columns.filter((position) => !positions.includes(position));

@@ -53,9 +53,9 @@ export function Contents({
         <table className={styles.rows}>
           <thead>
             <tr>
-              {columns.map(({ source: position, type }, place) => (
+              {columns.map(({ source: position, type }, index) => (
                 <th key={position} scope="col" data-kind={type}>
-                  {names[place]}
+                  {names[index]}
                 </th>
               ))}
             </tr>
@@ -64,9 +64,9 @@ export function Contents({
             {firstRows.slice(0, ROWS_SHOWN).map((cells, row) => (
               // biome-ignore lint/suspicious/noArrayIndexKey: rows may repeat, and hold no state
               <tr key={row}>
-                {columns.map(({ source: position, type }, place) => (
+                {columns.map(({ source: position, type }, index) => (
                   <td key={position} data-kind={type}>
-                    {(type === 'number' ? localDecimal(cells[place] ?? '', language) : cells[place]) || '–'}
+                    {(type === 'number' ? localDecimal(cells[index] ?? '', language) : cells[index]) || '–'}
                   </td>
                 ))}
               </tr>

@@ -42,7 +42,7 @@ export function PartDialog(props: PartDialogProps) {
   const t = useTexts('parts');
   const ui = useTexts('ui');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [draft, setDraft] = useState(first);
   const change = (part: Partial<PartDraft>) => setDraft({ ...draft, ...part });
   const fixed = fixedColumns(dataset, asked?.columns);
@@ -52,7 +52,7 @@ export function PartDialog(props: PartDialogProps) {
   const latest = [...fixed, ...draft.columns].findLast((position) => dataset.columns[position]?.type === 'number');
   const lacksColumns = asked === undefined && draft.columns.length === 0 && fixed.length < dataset.columns.length;
   const refusal = error && errorViewOf(error);
-  const problem = lacksColumns ? t('columns.needed') : refusal && `${inWords(refusal.what)} ${inWords(refusal.remedy)}`;
+  const problem = lacksColumns ? t('columns.needed') : refusal && `${localize(refusal.what)} ${localize(refusal.remedy)}`;
   const summary = contents && t('summary', { rows: formatCount(contents.rows, language), columns: contents.columns.length });
   return (
     <Dialog

@@ -28,7 +28,7 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
   const t = useTexts('previews');
   const [isOpen, setOpen] = useState(false);
   const result = usePreview(offer.offerId, described);
-  if (result.data === undefined) return <Missing result={result} />;
+  if (result.data === undefined) return <LoadingOrError result={result} />;
   const { preview, isChecked } = result.data;
   const charts = preview.columns.filter(hasChart);
   // A preview truncates long column titles, so fall back to matching the start of the title.
@@ -60,7 +60,7 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
 /** Tells the buyer, before a purchase, whether the judges will check the offer's preview. */
 export function PreviewAssurance({ offerId, described }: { readonly offerId: string; readonly described: string }) {
   const result = usePreview(offerId, described);
-  return result.data === undefined ? <Missing result={result} /> : <Assurance fetched={result.data} />;
+  return result.data === undefined ? <LoadingOrError result={result} /> : <Assurance fetched={result.data} />;
 }
 
 function Assurance({ fetched: { isChecked, judges } }: { readonly fetched: Fetched }) {
@@ -74,15 +74,15 @@ function Assurance({ fetched: { isChecked, judges } }: { readonly fetched: Fetch
   );
 }
 
-function Missing({ result: { error, refetch } }: { readonly result: ReturnType<typeof usePreview> }) {
+function LoadingOrError({ result: { error, refetch } }: { readonly result: ReturnType<typeof usePreview> }) {
   const t = useTexts('ui');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (error === null) return <Skeleton lines={3} />;
   const { what, consequence } = errorViewOf(error);
   return (
-    <Notice kind="warning" title={inWords(what)}>
+    <Notice kind="warning" title={localize(what)}>
       <Stack gap={2}>
-        <p>{inWords(consequence)}</p>
+        <p>{localize(consequence)}</p>
         <Row>
           <Button size="small" onPress={() => void refetch()}>
             {t('error.retry')}

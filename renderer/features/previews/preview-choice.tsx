@@ -62,8 +62,8 @@ export function Together({ together }: { readonly together: NonNullable<Response
       <Notice kind="warning" title={t('together.title', { count: earlier.length + leftOut })}>
         <p>{t('together.text')}</p>
         <ul>
-          {[...earlier.entries()].map(([place, { name, level }]) => (
-            <li key={place}>{`${name}: ${t(`level.${level}`)}`}</li>
+          {[...earlier.entries()].map(([index, { name, level }]) => (
+            <li key={index}>{`${name}: ${t(`level.${level}`)}`}</li>
           ))}
         </ul>
         {leftOut > 0 && <p>{t('together.leftOut', { count: leftOut })}</p>}

@@ -13,13 +13,13 @@ const kinds = { passed: 'success', failed: 'danger', 'not-checked': 'info' } as 
 
 export function CheckResults({ results, checks }: ResponseOf<'protection.check'>) {
   const t = useTexts('protection');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <div role="status">
       <Stack gap={2}>
         {results.map(({ subject, outcome, text }) => (
           <Notice key={subject} kind={kinds[outcome]} title={t(`result.${subject}.${outcome}`)}>
-            {inWords(text)}
+            {localize(text)}
           </Notice>
         ))}
         {checks.length > 0 && <Comparisons checks={checks} />}

@@ -22,7 +22,7 @@ const flows = [
 
 export function PartyDiagram({ view: { parties, steps, side } }: { readonly view: ProtectionView }) {
   const t = useTexts('protection');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const ownParty = side === 'owner' ? 'owner' : 'buyer';
   const done = steps.filter(({ state }) => state === 'done').map(({ id }) => id);
   return (
@@ -32,8 +32,8 @@ export function PartyDiagram({ view: { parties, steps, side } }: { readonly view
           <div key={id} className={styles.party} data-party={id} style={{ gridArea: id }}>
             {icons[id]}
             <div>
-              <strong>{inWords(title)}</strong> {id === ownParty && <Badge tone="accent">{t('you')}</Badge>}
-              <p className={styles.sees}>{inWords(sees)}</p>
+              <strong>{localize(title)}</strong> {id === ownParty && <Badge tone="accent">{t('you')}</Badge>}
+              <p className={styles.sees}>{localize(sees)}</p>
             </div>
           </div>
         ))}

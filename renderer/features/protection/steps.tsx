@@ -33,14 +33,14 @@ const marks = {
 
 export function Steps({ view }: { readonly view: ProtectionView }) {
   const t = useTexts('protection');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [opened, setOpened] = useState<Partial<Record<ProtectionStep['id'], boolean>>>({});
   const items = view.steps.map((step): TimelineItem => {
     const isOpen = opened[step.id] === true;
     return {
       id: step.id,
       title: <StepTitle step={step} isOpen={isOpen} onToggle={() => setOpened({ ...opened, [step.id]: !isOpen })} />,
-      detail: inWords(step.summary),
+      detail: localize(step.summary),
       action: isOpen && <StepDetails step={step} view={view} />,
       ...marks[step.state],
       ...(step.block && { at: step.block.atSeconds }),
@@ -51,12 +51,12 @@ export function Steps({ view }: { readonly view: ProtectionView }) {
 
 function StepTitle({ step, isOpen, onToggle }: { readonly step: ProtectionStep; readonly isOpen: boolean; readonly onToggle: () => void }) {
   const t = useTexts('protection');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const state = t(`state.${step.state}`);
   const content = (
     <>
-      {inWords(step.title)}
-      <Badge tone="accent">{inWords(step.technique)}</Badge>
+      {localize(step.title)}
+      <Badge tone="accent">{localize(step.technique)}</Badge>
       {step.state === 'done' ? (
         <VisuallyHidden elementType="span">{state}</VisuallyHidden>
       ) : (
@@ -74,12 +74,12 @@ function StepTitle({ step, isOpen, onToggle }: { readonly step: ProtectionStep; 
 }
 
 function StepDetails({ step: { id, details, block }, view }: { readonly step: ProtectionStep; readonly view: ProtectionView }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { words, provesEveryReading } = view;
   const items = details.map(({ label: name, text, value }): KeyValue => {
-    const label = inWords(name);
-    if (value === null) return { label, value: text && inWords(text) };
-    return { label, value: <Copyable text={value} label={label} />, ...(text && { help: inWords(text) }) };
+    const label = localize(name);
+    if (value === null) return { label, value: text && localize(text) };
+    return { label, value: <Copyable text={value} label={label} />, ...(text && { help: localize(text) }) };
   });
   return (
     <div className={styles.details}>

@@ -36,8 +36,8 @@ export function QueuedNotice({ subject, error, onCancelled }: QueuedProps) {
  */
 export function WhenSent({ error }: Pick<QueuedProps, 'error'>) {
   const t = useTexts('queue');
-  const inWords = useLocalizedText();
-  return useIsOffline() || error === null ? t('later') : t('retries', { reason: inWords(error.what) });
+  const localize = useLocalizedText();
+  return useIsOffline() || error === null ? t('later') : t('retries', { reason: localize(error.what) });
 }
 
 /** Cancels a queued entry, or removes a failed one. The outcome is reported in a toast, because the entry and this button disappear. */
@@ -73,11 +73,11 @@ export function PurchaseObstacle({ offer: { offerId, isQueued, obstacle } }: { r
 }
 
 function TemporaryError({ error }: { readonly error: ErrorView }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   if (useIsOffline()) return null;
   return (
-    <Notice kind="warning" title={inWords(error.what)}>
-      {inWords(error.consequence)} {inWords(error.remedy)}
+    <Notice kind="warning" title={localize(error.what)}>
+      {localize(error.consequence)} {localize(error.remedy)}
     </Notice>
   );
 }

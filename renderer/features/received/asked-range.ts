@@ -6,7 +6,7 @@
 import { unitInSi } from '../../../core/dataset/table/units.ts';
 import type { ColumnView } from '../../../core/operations/datasets.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { exactDecimal, figureOf, inUnit } from '../../../core/proofs/conditions/in-unit.ts';
+import { exactDecimal, formatRounded, inUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
 import { bound } from '../my-requests/draft-sources.ts';
 
@@ -33,7 +33,7 @@ export function slotRange(slot: Slot | undefined, unit: string): AskedRange | un
   if (slot?.kind !== 'number') return undefined;
   const converted = (fact: string, side: 'atLeast' | 'atMost') => {
     const exact = exactDecimal(bound(slot, fact, side));
-    return exact && Number(figureOf(inUnit(exact, slot.unit, unit), { decimals: 0, digits: 15 }));
+    return exact && Number(formatRounded(inUnit(exact, slot.unit, unit), { decimals: 0, digits: 15 }));
   };
   const low = converted('least', 'atLeast');
   const high = converted('greatest', 'atMost');

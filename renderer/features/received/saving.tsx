@@ -7,7 +7,7 @@ import { type ReactNode, useState } from 'react';
 import type { LocalizedText } from '../../../core/base/sentence.ts';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
@@ -69,11 +69,11 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
 /** Like {@link useSaving}, for all purchases of a request in one table. */
 export function useSavingAll(
   requestId: string,
-  words: RequirementWordsView | null,
+  requirement: RequirementDescriptionView | null,
 ): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
   const formatItems = useFormatItems();
-  const note = useNote(words);
+  const note = useNote(requirement);
   const exporting = useTask('requirement.export');
   const { save, result } = useSaved([exporting], exporting.value?.notes);
   const leftOut = exporting.value?.leftOut ?? [];
@@ -104,10 +104,10 @@ export function useSavingAll(
   return { menu, status };
 }
 
-function useNote(words: RequirementWordsView | null | undefined) {
+function useNote(requirement: RequirementDescriptionView | null | undefined) {
   const conditions = useConditionsText();
   // The UI wraps right-to-left names in invisible Unicode isolate characters. Remove them, because they do not belong in a saved note.
-  return { language: useLanguage(), conditions: words ? conditions(words).replaceAll(/[\u2068\u2069]/g, '') : '' };
+  return { language: useLanguage(), conditions: requirement ? conditions(requirement).replaceAll(/[\u2068\u2069]/g, '') : '' };
 }
 
 export function useFormatItems() {

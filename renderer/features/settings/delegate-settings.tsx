@@ -18,9 +18,9 @@ export function DelegateSettings({ canAdd }: { readonly canAdd: boolean }) {
   const t = useTexts('gateways');
   const [isAdding, setAdding] = useState(false);
   const { profiles, activeProfile } = useApp();
-  const here = profiles.find(({ id }) => id === activeProfile)?.delegate;
+  const localDelegateAddress = profiles.find(({ id }) => id === activeProfile)?.delegate;
   const list = useCall('delegate.list', {});
-  const shown = list.data?.filter(({ state, address }) => state !== 'ended' || address === here) ?? [];
+  const shown = list.data?.filter(({ state, address }) => state !== 'ended' || address === localDelegateAddress) ?? [];
   if (shown.length === 0 && (!canAdd || list.error !== null)) return <ErrorPanel error={list.error} />;
   const taken = shown.filter(({ state }) => state === 'working').map(({ name }) => name);
   return (
@@ -29,7 +29,12 @@ export function DelegateSettings({ canAdd }: { readonly canAdd: boolean }) {
         delegate.state === 'ended' ? (
           <EndedRow key={delegate.number} />
         ) : (
-          <DelegateRow key={delegate.number} delegate={delegate} isHere={delegate.address === here} onChanged={() => list.refetch()} />
+          <DelegateRow
+            key={delegate.number}
+            delegate={delegate}
+            isHere={delegate.address === localDelegateAddress}
+            onChanged={() => list.refetch()}
+          />
         ),
       )}
       {canAdd && (

@@ -23,7 +23,7 @@ export function MovedNetwork() {
   const [outcome, setOutcome] = useState<Outcome | null>(null);
   const take = (file: FileView) => {
     setOutcome({ kind: 'checking' });
-    giveToEachHome(file, hasDelegate).then(
+    applyToBothHomes(file, hasDelegate).then(
       (network) => setOutcome({ kind: 'used', network }),
       (error: Error) => setOutcome({ kind: 'failed', error }),
     );
@@ -51,7 +51,7 @@ export function MovedNetwork() {
  * Passes the file to the profile and to its delegate, which works unattended from a home of its own.
  * Both calls run independently, so the profile is updated even if the delegate is stopped. Rejects if either call fails.
  */
-async function giveToEachHome({ token: file }: FileView, hasDelegate: boolean): Promise<ResponseOf<'network.useFile'>> {
+async function applyToBothHomes({ token: file }: FileView, hasDelegate: boolean): Promise<ResponseOf<'network.useFile'>> {
   const own = call('network.useFile', { file });
   const delegated = hasDelegate ? call('network.useFile', { file, ofDelegate: true }) : undefined;
   await Promise.allSettled([own, delegated]);

@@ -106,9 +106,9 @@ function Logs({ chosen, onChoose, options }: LogsProps) {
           ) : (
             // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be reachable by keyboard.
             <div role="log" className={styles.log} aria-label={t('logs')} tabIndex={0}>
-              {lines.map((line, place) => (
+              {lines.map((line, index) => (
                 // biome-ignore lint/suspicious/noArrayIndexKey: log lines have no id and no state.
-                <div key={place} className={styles.logLine}>
+                <div key={index} className={styles.logLine}>
                   <span className={styles.logQuiet}>{clock.format(line.atMs)}</span>
                   <span className={styles.logQuiet}>{line.service}</span>
                   <span>{line.text}</span>

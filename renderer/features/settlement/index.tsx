@@ -47,9 +47,9 @@ export default function Settlement() {
 function Months({ network, choice }: NetworkProps) {
   const t = useTexts('settlement');
   const months = useCall('ownNetwork.settlement', { networkId: network.id }, { everyMs: 15_000 });
-  const [, place] = useRoute('/settlement/:month');
+  const [, params] = useRoute('/settlement/:month');
   const all = months.data ?? [];
-  const shown = all.find(({ month }) => month === place?.month) ?? all[0];
+  const shown = all.find(({ month }) => month === params?.month) ?? all[0];
   if (shown !== undefined && months.error === null) return <Statement network={network} choice={choice} all={all} shown={shown} />;
   return (
     <Page>

@@ -84,14 +84,14 @@ function History({ networkId, rates }: RatesProps & { readonly rates: Rates }) {
   const change = useRateChange(networkId);
   const [asked, setAsked] = useState<Rate | null>(null);
   const now = rateAt(rates, Date.now() / 1000);
-  const words = ({ from, value }: Rate) => ({ day: dayName(from, language), worth: formatMoney(value, rates.currency, language) });
+  const formatRate = ({ from, value }: Rate) => ({ day: dayName(from, language), worth: formatMoney(value, rates.currency, language) });
   const items = rates.history.toReversed().map((rate) => ({
-    label: t('rate.since', words(rate)),
+    label: t('rate.since', formatRate(rate)),
     value: (
       <Row>
-        {t('rate.is', words(rate))}
+        {t('rate.is', formatRate(rate))}
         {rate === now && <Badge tone="success">{t('rate.current')}</Badge>}
-        <IconButton label={t('rate.removeOf', words(rate))} icon={<Trash2 />} onPress={() => setAsked(rate)} />
+        <IconButton label={t('rate.removeOf', formatRate(rate))} icon={<Trash2 />} onPress={() => setAsked(rate)} />
       </Row>
     ),
   }));
@@ -107,7 +107,7 @@ function History({ networkId, rates }: RatesProps & { readonly rates: Rates }) {
           confirmLabel={t('rate.remove')}
           onConfirm={() => change({ from: asked.from, to: null })}
         >
-          <p>{t('rate.removeText', words(asked))}</p>
+          <p>{t('rate.removeText', formatRate(asked))}</p>
         </ConfirmDialog>
       )}
     </>
@@ -115,7 +115,7 @@ function History({ networkId, rates }: RatesProps & { readonly rates: Rates }) {
 }
 
 /** Parses a typed date as a day in UTC. Returns null if it is invalid or includes a time of day, because a rate applies to whole days. */
-function dayIn(typed: string): string | null {
+function parseDay(typed: string): string | null {
   const read = readTime(typed);
   return read.ok && read.value.isDay ? (dayText.safeParse(read.value.written).data ?? null) : null;
 }
@@ -132,7 +132,7 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const currency = rates?.currency ?? chosen;
   const number = readNumber(typed, decimalMarkOf(language));
   const value = number.ok ? rateFrom(number.value) : null;
-  const from = dayIn(typedDay);
+  const from = parseDay(typedDay);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     if (value === null || from === null || saving === true) return;

@@ -38,21 +38,21 @@ export function ShareBadge({ share: { state, obstacle, delivery } }: { readonly 
 
 /** Says why no data arrives, and what to do. */
 export function DeliveryNotice({ share }: { readonly share: AnyShare }) {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const { delivery } = share;
   const obstacle = shownObstacle(share);
   if (obstacle !== null) return <Obstacle error={obstacle} />;
   if (delivery === null || delivery.state === 'working' || delivery.cause === 'confirmation') return null;
   return (
     <Notice kind={delivery.state === 'blocked' ? 'warning' : 'info'}>
-      <p>{inWords(delivery.why)}</p>
-      {delivery.remedy !== null && <p>{inWords(delivery.remedy)}</p>}
+      <p>{localize(delivery.why)}</p>
+      {delivery.remedy !== null && <p>{localize(delivery.remedy)}</p>}
     </Notice>
   );
 }
 
 /** Returns functions that format a share's price, its time range and the name of the other party. */
-export function useShareWords() {
+export function useShareFormat() {
   const t = useTexts('shares');
   const language = useLanguage();
   const priceOf = usePriceText();

@@ -27,7 +27,7 @@ import styles from '../queue/queue.module.css';
 import { QueueCard } from '../queue/queue-list.tsx';
 import { useQueue } from '../queue/use-queue.ts';
 import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
-import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
+import { type AnyShare, routeOfShare, ShareBadge, useShareFormat } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
@@ -92,19 +92,19 @@ function ShareTable({ shares, search }: { readonly shares: readonly Entry[]; rea
   const t = useTexts('shares');
   const ofSupplies = useTexts('supplies');
   const [path, navigate] = useLocation();
-  const words = useShareWords();
+  const format = useShareFormat();
   const shareRow = (share: AnyShare) => ({
     title: share.title,
-    party: 'with' in share ? t('to', { name: words.party(share) }) : t('from', { name: words.party(share) }),
+    party: 'with' in share ? t('to', { name: format.party(share) }) : t('from', { name: format.party(share) }),
     level: share.readers.level,
-    price: words.price(share),
+    price: format.price(share),
     badge: <ShareBadge share={share} />,
   });
   const supplyRow = (supply: SupplyView) => ({
     title: supply.fleet,
     party: ofSupplies('of', { name: supply.from ?? ofSupplies('maker') }),
     level: 'partners' as const,
-    price: words.price({ price: '0', periodSeconds: null }),
+    price: format.price({ price: '0', periodSeconds: null }),
     badge: <SupplyBadge supply={supply} />,
   });
   const rows = shares.map((entry) => ({ route: routeOfEntry(entry), ...('supplyId' in entry ? supplyRow(entry) : shareRow(entry)) }));

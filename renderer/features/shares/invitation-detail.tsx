@@ -34,11 +34,11 @@ import { Naming } from '../people/naming.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
 import { BudgetSum, useUsualBudget } from '../subscriptions/fleet-budget.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
-import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
+import { DeliveryNotice, refOf, ShareBadge, useShareFormat } from './facts.tsx';
 import { useSealFacts } from './readers.tsx';
 import { isTaken, useHandOver } from './use-shares.ts';
 
-interface Shown {
+interface InvitationProps {
   readonly invitation: InvitationView;
 }
 
@@ -50,7 +50,7 @@ function receivedOf({ delivered, offerId, subscriptionId }: InvitationView) {
   return offerId === null ? null : ({ subject: { kind: 'purchase', id: offerId }, route: `/received/${offerId}` } as const);
 }
 
-export function InvitationDetail({ invitation, onClose }: Shown & { readonly onClose: () => void }) {
+export function InvitationDetail({ invitation, onClose }: InvitationProps & { readonly onClose: () => void }) {
   const t = useTexts('shares');
   const [isRemoving, setRemoving] = useState(false);
   const { title, kind, state } = invitation;
@@ -87,10 +87,10 @@ export function InvitationDetail({ invitation, onClose }: Shown & { readonly onC
   );
 }
 
-export function InvitationFacts({ invitation }: Shown) {
+export function InvitationFacts({ invitation }: InvitationProps) {
   const t = useTexts('shares');
   const ofCatalogue = useTexts('catalogue');
-  const words = useShareWords();
+  const format = useShareFormat();
   const seal = useSealFacts();
   const { owner, terms, code, sealed, isConfirmed, isVouched, state } = invitation;
   // Keep showing the code after the confirmation.
@@ -102,8 +102,8 @@ export function InvitationFacts({ invitation }: Shown) {
         { label: t('owner'), value: <Owner address={owner.address} /> },
         seal.folded(invitation),
         ...(keepsCode ? [{ label: t('code.own'), value: code }] : []),
-        { label: t('time'), value: words.time(invitation) },
-        { label: t('price'), value: words.price(invitation) },
+        { label: t('time'), value: format.time(invitation) },
+        { label: t('price'), value: format.price(invitation) },
         ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
       ]}
     />
@@ -123,7 +123,7 @@ function Owner({ address }: { readonly address: string }) {
   );
 }
 
-export function InvitationStep({ invitation }: Shown) {
+export function InvitationStep({ invitation }: InvitationProps) {
   const handOverError = useHandOver();
   return (
     <>
@@ -135,7 +135,7 @@ export function InvitationStep({ invitation }: Shown) {
   );
 }
 
-function NextStep({ invitation }: Shown) {
+function NextStep({ invitation }: InvitationProps) {
   const t = useTexts('shares');
   const { state, code, price, terms, isConfirmed, delivery, delivered } = invitation;
   if (isTaken(invitation)) return null;
@@ -188,10 +188,10 @@ function Code({ code, why }: { readonly code: string; readonly why: 'unconfirmed
   );
 }
 
-function Consent({ invitation }: Shown) {
+function Consent({ invitation }: InvitationProps) {
   const t = useTexts('shares');
   const language = useLanguage();
-  const words = useShareWords();
+  const format = useShareFormat();
   const consenting = useTask('invitation.consent');
   const { kind, price, terms } = invitation;
   const [isAgreed, setAgreed] = useState(terms === null);
@@ -202,7 +202,7 @@ function Consent({ invitation }: Shown) {
   const isCovered = !needsBudget || BigInt(budget ?? 0) >= BigInt(price);
   const consent = { ...refOf(invitation), price, ...(terms !== null && { terms: terms.hash }), ...(budget !== null && { budget }) };
   return (
-    <Card title={price === '0' ? t('consent.terms') : t('consent.price', { price: words.price(invitation) })}>
+    <Card title={price === '0' ? t('consent.terms') : t('consent.price', { price: format.price(invitation) })}>
       <Stack gap={3}>
         {terms !== null && <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />}
         {needsBudget && <CoinsField label={t('budget')} value={typed} onChange={setTyped} help={t('budget.help')} autoFocus />}
@@ -219,7 +219,7 @@ function Consent({ invitation }: Shown) {
 }
 
 /** Shows a notice if the owner has set a new price, which needs the partner's consent. */
-function NewVersion({ invitation: { subscriptionId, listingId } }: Shown) {
+function NewVersion({ invitation: { subscriptionId, listingId } }: InvitationProps) {
   const t = useTexts('subscriptions');
   const subscription = useCall('subscription.list', { listingId }).data?.find((each) => each.subscriptionId === subscriptionId);
   if (!subscription?.newVersion) return null;

@@ -14,7 +14,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, Select, Stack, Text } from '../../ui/index.ts';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
-import { useShareWords } from './facts.tsx';
+import { useShareFormat } from './facts.tsx';
 import { InvitedSeal } from './readers.tsx';
 
 /** Returns a mutation that accepts the invitation for a given profile. It resolves to the route of the accepted share or fleet. */
@@ -53,7 +53,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   const t = useTexts('shares');
   const ofApp = useTexts('app');
   const [, navigate] = useLocation();
-  const words = useShareWords();
+  const format = useShareFormat();
   const sender = useSenderFacts(invitation);
   const keep = useKeepRunningChoice();
   const { id, kind, title, price, networkName } = invitation;
@@ -84,8 +84,8 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
           facts={[
             ...sender,
             { label: t('network'), value: networkName },
-            { label: t('time'), value: words.time(invitation) },
-            { label: t('price'), value: price === '0' ? words.price({ price, periodSeconds: null }) : t('price.next') },
+            { label: t('time'), value: format.time(invitation) },
+            { label: t('price'), value: price === '0' ? format.price({ price, periodSeconds: null }) : t('price.next') },
           ]}
         />
         {field}

@@ -59,9 +59,9 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
 
 function Mail({ saved: { path, mail } }: { readonly saved: Saved }) {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const copying = useAction('app.copy');
-  const text = [mail.subject, ...mail.body].map(inWords).join('\n\n');
+  const text = [mail.subject, ...mail.body].map(localize).join('\n\n');
   return (
     <Section title={t('send')}>
       <Stack gap={2}>

@@ -25,21 +25,21 @@ const icons = { partners: LockKeyhole, unconfirmed: Lock, vouched: Lock, operato
  */
 export function Readers({ level, text }: { readonly level: Level; readonly text?: ShareReadersView['text'] }) {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const Icon = icons[level];
   return (
     <span className={styles.readers} data-level={level}>
       <Icon aria-hidden />
-      <span>{text === undefined ? t(`readers.${level}`) : inWords(text)}</span>
+      <span>{text === undefined ? t(`readers.${level}`) : localize(text)}</span>
     </span>
   );
 }
 
 function Limits() {
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   return (
     <div className={styles.limits}>
-      <Lines lines={limitsOfSealing.map(inWords)} />
+      <Lines lines={limitsOfSealing.map(localize)} />
     </div>
   );
 }

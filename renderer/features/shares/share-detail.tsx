@@ -32,24 +32,24 @@ import { Lines } from '../listings/facts.tsx';
 import styles from '../listings/listings.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Party } from '../names/party.tsx';
-import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
+import { DeliveryNotice, refOf, ShareBadge, useShareFormat } from './facts.tsx';
 import { InvitationMail } from './invitation-mail.tsx';
 import { useSealFacts } from './readers.tsx';
 import { isOver } from './use-shares.ts';
 
 const STRETCHES_SHOWN = 5;
 
-interface Shown {
+interface ShareProps {
   readonly share: ShareView;
 }
 
-interface Confirming extends Shown {
+interface Confirming extends ShareProps {
   readonly confirming: Action<'share.confirm'>;
 }
 
-export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () => void }) {
+export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose: () => void }) {
   const t = useTexts('shares');
-  const name = useShareWords().party(share);
+  const name = useShareFormat().party(share);
   const confirming = useAction('share.confirm');
   const [isEnding, setEnding] = useState(false);
   const { state } = share;
@@ -77,7 +77,7 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
         )}
         {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
         {state === 'invited' && <InvitationMail share={share} />}
-        {needsPartner && <Call share={share} confirming={confirming} />}
+        {needsPartner && <PhoneCall share={share} confirming={confirming} />}
         {share.isVouched && state === 'active' && (
           <Section title={t('vouched')} lead={t('vouched.text', { name })}>
             <CodeForm share={share} confirming={confirming} />
@@ -104,7 +104,7 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
   );
 }
 
-function PausedFeed({ share }: Shown) {
+function PausedFeed({ share }: ShareProps) {
   const t = useTexts('shares');
   const feed = useCall('feed.list', {}).data?.find(({ listingId }) => listingId === share.listingId);
   if (feed?.state !== 'paused') return null;
@@ -121,9 +121,9 @@ function PausedFeed({ share }: Shown) {
 }
 
 /** The section for the phone call with the partner. The owner reads out the network's code, and enters the partner's code. */
-function Call({ share, confirming }: Confirming) {
+function PhoneCall({ share, confirming }: Confirming) {
   const t = useTexts('shares');
-  const name = useShareWords().party(share);
+  const name = useShareFormat().party(share);
   return (
     <Section title={t('call', { name })}>
       <Stack gap={4}>
@@ -138,7 +138,7 @@ function Call({ share, confirming }: Confirming) {
  * Shows the network's code, which the partner compares with its invitation.
  * The code may have changed since then, so the codes of the saved invitations take priority over the current one.
  */
-function NetworkCode({ share: { shareId } }: Shown) {
+function NetworkCode({ share: { shareId } }: ShareProps) {
   const t = useTexts('shares');
   const saved = useCall('share.networkCodes', { shareId });
   const network = useCall('network.file', {}, { enabled: saved.data?.length === 0 });
@@ -159,7 +159,7 @@ function NetworkCode({ share: { shareId } }: Shown) {
 
 function CodeForm({ share, confirming }: Confirming) {
   const t = useTexts('shares');
-  const name = useShareWords().party(share);
+  const name = useShareFormat().party(share);
   const [code, setCode] = useState('');
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -239,9 +239,9 @@ function Attempts({ share, confirming, needsPartner }: Confirming & { readonly n
   );
 }
 
-function Facts({ share }: Shown) {
+function Facts({ share }: ShareProps) {
   const t = useTexts('shares');
-  const words = useShareWords();
+  const format = useShareFormat();
   const seal = useSealFacts();
   const { partner, datasetId, feed, title } = share;
   const route = feed === null ? datasetId && `/datasets/${datasetId}` : feedRoute(share.listingId);
@@ -251,18 +251,18 @@ function Facts({ share }: Shown) {
         ...(partner === null ? [] : [{ label: t('partner'), value: <Party address={partner.address} side="consumer" /> }]),
         seal.folded(share),
         { label: t('data'), value: route === null ? title : <Link to={route}>{feed ?? title}</Link> },
-        { label: t('time'), value: words.time(share) },
-        { label: t('price'), value: words.price(share) },
+        { label: t('time'), value: format.time(share) },
+        { label: t('price'), value: format.price(share) },
         { label: t('delivered'), value: <Delivered share={share} /> },
       ]}
     />
   );
 }
 
-function Delivered({ share: { kind, delivered, stretches } }: Shown) {
+function Delivered({ share: { kind, delivered, stretches } }: ShareProps) {
   const t = useTexts('shares');
   const language = useLanguage();
-  const { time } = useShareWords();
+  const { time } = useShareFormat();
   if (delivered === 0) return t('delivered.nothing');
   if (kind === 'dataset') return t('delivered.dataset');
   const title = t('delivered.periods', { count: delivered, periods: formatCount(delivered, language) });

@@ -47,11 +47,11 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneOfDataset } from '../parts/part-draft.ts';
 import { useIsOffline } from '../queue/use-queue.ts';
 import type { Range } from '../viewer/ranges.ts';
-import { routeOfShare, useShareWords } from './facts.tsx';
+import { routeOfShare, useShareFormat } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
 import { SealDetails, useSealFacts } from './readers.tsx';
 import { useSenderField } from './sender-field.tsx';
-import { limitsOf, shareDraftOf } from './share-draft.ts';
+import { parseShareLimits, shareDraftOf } from './share-draft.ts';
 import { isOver, useShares } from './use-shares.ts';
 
 const COLUMNS_SHOWN = 12;
@@ -164,7 +164,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const admission = useAdmission('shares');
   const usesCoins = useUsesCoins();
   const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
-  const limits = limitsOf(draft, zone, language);
+  const limits = parseShareLimits(draft, zone, language);
   const [unsealed, setUnsealed] = useState(false);
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });
   const conditions = useConditionsConsent(error === null ? plan : undefined);
@@ -271,13 +271,13 @@ function usePlan(choice: ShareChoice | null) {
  */
 function useConditionsConsent(plan: SharePlanView | undefined) {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [agreedTo, setAgreedTo] = useState<string | null>(null);
   const asked = plan?.needsConsent ?? null;
   if (asked === null) return { field: null, isMissing: false, consent: {} };
   const isAgreed = agreedTo === english(asked);
   const field = (
-    <Checkbox isSelected={isAgreed} onChange={(agrees) => setAgreedTo(agrees ? english(asked) : null)} help={inWords(asked)}>
+    <Checkbox isSelected={isAgreed} onChange={(agrees) => setAgreedTo(agrees ? english(asked) : null)} help={localize(asked)}>
       {t('conditions')}
     </Checkbox>
   );
@@ -290,13 +290,13 @@ function useConditionsConsent(plan: SharePlanView | undefined) {
  */
 function EarlierShares({ partner, datasetId }: { readonly partner: string; readonly datasetId: string | null }) {
   const t = useTexts('shares');
-  const words = useShareWords();
+  const format = useShareFormat();
   const earlier = useShares().all.filter((share) => share.with === partner && share.datasetId === datasetId && !isOver(share));
   if (partner === '' || earlier.length === 0) return null;
   return (
     <Notice kind="warning" title={t('earlier', { count: earlier.length, name: partner })}>
       {earlier.map((share) => (
-        <p key={share.shareId}>{[share.title, words.time(share), words.price(share)].join(' · ')}</p>
+        <p key={share.shareId}>{[share.title, format.time(share), format.price(share)].join(' · ')}</p>
       ))}
       <p>{t('earlier.text')}</p>
     </Notice>
@@ -306,7 +306,7 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
 /** Warns if the network has no public address, so the partner may be unable to reach it. */
 export function AddressWarning() {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const networkId = useProfile()?.networkId;
   const canMove = useApp().networks.some(({ id, isNode }) => id === networkId && isNode);
   const network = useCall('network.file', {}).data;
@@ -314,7 +314,7 @@ export function AddressWarning() {
   if (!warning) return null;
   return (
     <Notice kind="warning">
-      {inWords(warning)} {canMove && t('local')}
+      {localize(warning)} {canMove && t('local')}
     </Notice>
   );
 }
@@ -340,8 +340,8 @@ export function useAdmission(area: 'shares' | 'customers'): { readonly field: Re
 
 function Plan({ plan }: { readonly plan: SharePlanView }) {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
-  const words = useShareWords();
+  const localize = useLocalizedText();
+  const format = useShareFormat();
   const { columns, becomesPublic, warnings } = plan;
   const seal = useSealFacts();
   const trust = useCall('network.status', {}).data?.trust;
@@ -358,11 +358,11 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
       <KeyValueList
         items={[
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
-          { label: t('time'), value: words.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
-          { label: t('price'), value: words.price(plan) },
+          { label: t('time'), value: format.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
+          { label: t('price'), value: format.price(plan) },
           { ...seal.readers(plan), ...(hasMajority && { help: t('readers.majority', { needed: trust.needed }) }) },
           { label: t('stop'), value: t('stop.owner') },
-          { label: t('public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
+          { label: t('public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}
       />
       {plan.sealed && <SealDetails />}

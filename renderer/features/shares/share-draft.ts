@@ -20,7 +20,11 @@ export function shareDraftOf(range: Range | undefined, zone: Zone | null, langua
 }
 
 /** Parses the fields. Returns null if any field is invalid, because ignoring it would share more than the owner intends. */
-export function limitsOf(draft: ShareDraft, zone: Zone | null, language: string): Pick<ShareChoice, 'fromMs' | 'untilMs' | 'price'> | null {
+export function parseShareLimits(
+  draft: ShareDraft,
+  zone: Zone | null,
+  language: string,
+): Pick<ShareChoice, 'fromMs' | 'untilMs' | 'price'> | null {
   const price = draft.price.trim() === '' ? undefined : weiOf(draft.price, language);
   const start = zone === null || draft.from.trim() === '' ? undefined : readBeginning(draft.from, zone);
   const untilMs = zone === null || draft.to.trim() === '' ? undefined : endOf(draft.to, zone);

@@ -3,13 +3,13 @@ import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
 import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Notice, Row, Text } from '../../ui/index.ts';
-import { routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
+import { routeOfShare, ShareBadge, useShareFormat } from './facts.tsx';
 import { useShares, useSharesDue } from './use-shares.ts';
 
 /** Lists the partners of a dataset or feed, without those whose share has ended. */
 export function Partners({ of }: { readonly of: (share: ShareView) => boolean }) {
   const t = useTexts('shares');
-  const words = useShareWords();
+  const format = useShareFormat();
   const shares = useShares().all.filter((share) => share.state !== 'ended' && of(share));
   if (shares.length === 0) return null;
   return (
@@ -17,7 +17,7 @@ export function Partners({ of }: { readonly of: (share: ShareView) => boolean })
       <Text tone="quiet">{t('partners')}</Text>
       {shares.map((share) => (
         <Row key={share.shareId} wrap>
-          <Link to={routeOfShare(share)}>{words.party(share)}</Link>
+          <Link to={routeOfShare(share)}>{format.party(share)}</Link>
           <ShareBadge share={share} />
         </Row>
       ))}

@@ -79,13 +79,17 @@ function StorageNode({ network, storage }: { readonly network: OwnNetworkView; r
           </>
         )}
         {index !== null &&
-          (reachable ? <Storage networkId={network.id} index={index} storage={storage} /> : <Silent network={network} index={index} />)}
+          (reachable ? (
+            <Storage networkId={network.id} index={index} storage={storage} />
+          ) : (
+            <UnreachableNode network={network} index={index} />
+          ))}
       </Stack>
     </Card>
   );
 }
 
-function Silent({ network, index }: { readonly network: OwnNetworkView; readonly index: number }) {
+function UnreachableNode({ network, index }: { readonly network: OwnNetworkView; readonly index: number }) {
   const t = useTexts('storage');
   const restarting = useAction('app.restartService');
   if (network.state === 'starting') return null;

@@ -27,7 +27,7 @@ import { DecisionDialog, reveal } from '../catalogue/decision-dialog.tsx';
 import { BucketFields, bucketOf, isFilled } from './bucket-fields.tsx';
 import { isFleet, refOf, type Saving, type TableHolder, useSaving } from './table-holder.ts';
 
-interface Shown {
+interface HolderProps {
   readonly holder: TableHolder;
 }
 
@@ -41,7 +41,7 @@ function tableState(holder: TableHolder): { readonly key: string; readonly count
   return { key: holder.paid === 0 ? 'waiting' : 'whole', count };
 }
 
-export function ShowFolder({ holder: { into, bucket } }: Shown) {
+export function ShowFolder({ holder: { into, bucket } }: HolderProps) {
   const t = useTexts('subscriptions');
   if (into === null || bucket !== null) return null;
   return (
@@ -60,7 +60,7 @@ export function SavingStatus({ saving }: { readonly saving: Saving }) {
   );
 }
 
-export function Destination({ holder, saving }: Shown & { readonly saving: Saving }) {
+export function Destination({ holder, saving }: HolderProps & { readonly saving: Saving }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const { into, bucket, compact, keepDays } = holder;
@@ -85,7 +85,7 @@ export function Destination({ holder, saving }: Shown & { readonly saving: Savin
             </Button>
           </Row>
         )}
-        {isChanging && <KeepDialog holder={holder} onClose={() => setChanging(false)} />}
+        {isChanging && <RetentionDialog holder={holder} onClose={() => setChanging(false)} />}
         {into !== null && !isCsvPath(into) && (
           <Switch
             isSelected={compact}
@@ -101,7 +101,7 @@ export function Destination({ holder, saving }: Shown & { readonly saving: Savin
   );
 }
 
-function KeepDialog({ holder, onClose }: Shown & { readonly onClose: () => void }) {
+function RetentionDialog({ holder, onClose }: HolderProps & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const saving = useSaving(holder);
   const [typed, setTyped] = useState(String(holder.keepDays ?? ''));
@@ -127,7 +127,7 @@ export const deltaKinds = ['table', 'bucket'] as const;
 const allKinds = [...deltaKinds, 'csv'] as const;
 type Kind = (typeof allKinds)[number];
 
-export function DestinationDialog({ holder, onClose }: Shown & { readonly onClose: () => void }) {
+export function DestinationDialog({ holder, onClose }: HolderProps & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const saving = useSaving(holder);
   const { fields, confirmLabel, isComplete, request } = useDestinationChoice(holder, isFleet(holder) ? deltaKinds : allKinds);

@@ -34,23 +34,23 @@ interface FoundProps {
 export function FoundDetail({ found: listed, onClose }: FoundProps) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [link, setLink] = useState('');
-  const looking = useMutation({ mutationFn: () => lookUp(listed, link.trim()) });
-  const found = looking.data?.found ?? listed;
-  const entry = looking.data?.entry;
+  const reloading = useMutation({ mutationFn: () => reloadSubscription(listed, link.trim()) });
+  const found = reloading.data?.found ?? listed;
+  const entry = reloading.data?.entry;
   const { title, problem, delegate, paid, spent, budgetLeft, nextMs } = found;
   const action = (
-    <Button kind="primary" busy={looking.isPending} onPress={() => looking.mutate()}>
+    <Button kind="primary" busy={reloading.isPending} onPress={() => reloading.mutate()}>
       {t('continue')}
     </Button>
   );
   return (
     <DetailPane title={title ?? t('found.unnamed')} badge={<Badge>{t('found')}</Badge>} actions={action} onClose={onClose}>
       <Stack gap={4}>
-        <ErrorPanel error={looking.error} compact />
+        <ErrorPanel error={reloading.error} compact />
         <Notice>{t('found.text')}</Notice>
-        {problem !== null && <Notice kind="warning">{inWords(problem)}</Notice>}
+        {problem !== null && <Notice kind="warning">{localize(problem)}</Notice>}
         {listed.title === null && <TextField label={ofListings('link')} value={link} onChange={setLink} maxLength={400} />}
         <KeyValueList
           items={[
@@ -63,9 +63,9 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
       </Stack>
       {entry?.priced.feed &&
         (delegate === null || delegate.isEnded ? (
-          <SubscribeDialog entry={entry} cadence={entry.priced.feed} earlier={found} onClose={looking.reset} />
+          <SubscribeDialog entry={entry} cadence={entry.priced.feed} earlier={found} onClose={reloading.reset} />
         ) : (
-          <EndDelegate number={delegate.number} onEnded={() => looking.mutate()} onCancel={looking.reset} />
+          <EndDelegate number={delegate.number} onEnded={() => reloading.mutate()} onCancel={reloading.reset} />
         ))}
     </DetailPane>
   );
@@ -75,7 +75,7 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
  * Reloads the subscription, because the computer that runs it may have bought more in the meantime.
  * Also returns the feed's catalogue entry, unless the subscription cannot be continued.
  */
-async function lookUp(listed: FoundSubscriptionView, link: string) {
+async function reloadSubscription(listed: FoundSubscriptionView, link: string) {
   const all = await call('subscription.found', link === '' ? {} : { listing: link });
   const found = all.find(({ subscriptionId }) => subscriptionId === listed.subscriptionId);
   if (found === undefined || found.problem !== null) return { found };

@@ -50,11 +50,11 @@ import { ExportDialog, ExportStatus } from './export-dialog.tsx';
 import { ChangeDialog } from './subscribe-dialog.tsx';
 import { type Exporting, type Saving, useExporting, useSaving } from './table-holder.ts';
 
-interface Shown {
+interface SubscriptionProps {
   readonly subscription: SubscriptionView;
 }
 
-interface WithSaving extends Shown {
+interface WithSaving extends SubscriptionProps {
   readonly saving: Saving;
 }
 
@@ -70,17 +70,17 @@ function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownP
   return finding === null ? period : { ...period, state: findingStates[finding.kind], reason: finding.why };
 }
 
-export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
+export function SubscriptionDetail({ subscription, onClose }: SubscriptionProps & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const ofFleets = useTexts('fleets');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const [tab, setTab] = useState('overview');
   const saving = useSaving(subscription);
   const exporting = useExporting(subscription);
   const { title, health, obstacle, fleet } = subscription;
   const warnings = subscription.warnings.filter(
-    (warning) => health.state === 'working' || !inWords(warning).startsWith(inWords(health.why)),
+    (warning) => health.state === 'working' || !localize(warning).startsWith(localize(health.why)),
   );
   return (
     <DetailPane
@@ -115,7 +115,7 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
   );
 }
 
-function NewVersion({ subscription }: Shown) {
+function NewVersion({ subscription }: SubscriptionProps) {
   const t = useTexts('subscriptions');
   const queries = useQueryClient();
   const { subscriptionId } = subscription;
@@ -256,7 +256,7 @@ function Overview({ subscription, saving }: WithSaving) {
   );
 }
 
-function Periods({ subscription: { subscriptionId } }: Shown) {
+function Periods({ subscription: { subscriptionId } }: SubscriptionProps) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const language = useLanguage();

@@ -12,7 +12,7 @@ import { takesMachines } from '../shares/use-shares.ts';
 export function useGatewayEntries(supply: SupplyView): MenuEntry[] {
   const t = useTexts('supplies');
   const { profiles, activeProfile } = useApp();
-  const here = profiles.find(({ id }) => id === activeProfile)?.delegate;
+  const localDelegateAddress = profiles.find(({ id }) => id === activeProfile)?.delegate;
   const delegates = useCall('delegate.list', {}).data ?? [];
   if (!takesMachines(supply)) return [];
 
@@ -22,7 +22,7 @@ export function useGatewayEntries(supply: SupplyView): MenuEntry[] {
   }
 
   return delegates
-    .filter(({ state, address }) => state === 'working' && address !== here)
+    .filter(({ state, address }) => state === 'working' && address !== localDelegateAddress)
     .map(({ address, name }) => ({
       id: address,
       label: t('gateway.save', { gateway: name }),

@@ -14,11 +14,11 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Checkbox, ErrorPanel, KeyValueList, Notice, RadioCards, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { type FeedDraft, type Match, matchedColumns } from '../feeds/feed-draft.ts';
-import { Conversions, TemplateMatches, useLeavingFact } from '../feeds/template-fields.tsx';
+import { Conversions, TemplateMatches, useSentSeriesFact } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
-import { useShareWords } from '../shares/facts.tsx';
+import { useShareFormat } from '../shares/facts.tsx';
 import { SealDetails, useSealFacts } from '../shares/readers.tsx';
 import { useSupplyFacts } from './facts.tsx';
 
@@ -51,7 +51,7 @@ function useMatching(machine: MachineRef, columns: TemplateColumn[], declined: r
   const [chosen, setChosen] = useState(() => new Map<string, Match | undefined>(declined.map((title) => [title, { series: null }])));
   const matches = columns.map(({ title }) => chosen.get(title) ?? suggesting.data?.get(title));
   const change = (next: FeedDraft['matches']) => {
-    const changed = columns.flatMap(({ title }, place) => (next[place] === matches[place] ? [] : [[title, next[place]] as const]));
+    const changed = columns.flatMap(({ title }, index) => (next[index] === matches[index] ? [] : [[title, next[index]] as const]));
     setChosen(new Map([...chosen, ...changed]));
   };
   const isCurrent = !suggesting.isPending && !suggesting.isPlaceholderData && JSON.stringify(settled) === JSON.stringify(machine);
@@ -138,11 +138,11 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
 
 function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly supply: SupplyView; readonly plan: SharePlanView }) {
   const t = useTexts('shares');
-  const inWords = useLocalizedText();
-  const words = useShareWords();
+  const localize = useLocalizedText();
+  const format = useShareFormat();
   const seal = useSealFacts();
   const facts = useSupplyFacts();
-  const leaving = useLeavingFact();
+  const describeSentData = useSentSeriesFact();
   return (
     <>
       {plan.warnings.length > 0 && (
@@ -152,14 +152,14 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
       )}
       <KeyValueList
         items={[
-          leaving({ template: supply.template, matches }),
+          describeSentData({ template: supply.template, matches }),
           seal.readers(plan),
           facts.stop,
-          { label: t('time'), value: words.time(plan) },
-          { label: t('price'), value: words.price(plan) },
+          { label: t('time'), value: format.time(plan) },
+          { label: t('price'), value: format.price(plan) },
           ...facts.rhythm(supply),
           facts.terms(supply),
-          { label: t('public'), value: <Lines lines={plan.becomesPublic.map(inWords)} /> },
+          { label: t('public'), value: <Lines lines={plan.becomesPublic.map(localize)} /> },
         ]}
       />
       {plan.sealed && <SealDetails />}
@@ -171,7 +171,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
 export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { readonly machine: SuppliedMachineView }) {
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');
-  const leaving = useLeavingFact();
+  const describeSentData = useSentSeriesFact();
   const { readers, stop } = useSupplyFacts();
   const declined = machine.columns.flatMap(({ title, series }) => (series === null ? title : []));
   const columns = supply.template.columns.filter(({ title }) => [...declined, ...machine.unanswered].includes(title));
@@ -188,7 +188,9 @@ export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { read
     >
       {fields}
       <Conversions template={{ columns }} matches={matches} />
-      {sends && <KeyValueList items={[{ ...leaving({ template: { columns }, matches }), help: ofFeeds('supply.text') }, readers, stop]} />}
+      {sends && (
+        <KeyValueList items={[{ ...describeSentData({ template: { columns }, matches }), help: ofFeeds('supply.text') }, readers, stop]} />
+      )}
     </DecisionDialog>
   );
 }

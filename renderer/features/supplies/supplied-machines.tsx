@@ -33,10 +33,10 @@ import { ColumnsDialog } from './machine-dialogs.tsx';
 type Open =
   { readonly step: 'resume' | 'end'; readonly machines: string[] } | { readonly step: 'answer'; readonly machine: SuppliedMachineView };
 
-export type Steering = ReturnType<typeof useSteering>;
+export type Steering = ReturnType<typeof useMachineActions>;
 
 /** Provides the menu entries that act on machines, and the dialog that those entries open. */
-export function useSteering(supply: SupplyView) {
+export function useMachineActions(supply: SupplyView) {
   const t = useTexts('supplies');
   const [open, setOpen] = useState<Open | null>(null);
   const close = () => setOpen(null);
@@ -152,10 +152,10 @@ const tones: Readonly<Record<string, Tone>> = { working: 'success', waiting: 'ne
 
 function MachineState({ machine: { state, hasJoined, refusal, delivery } }: { readonly machine: SuppliedMachineView }) {
   const t = useTexts('supplies');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const shown = state !== 'running' ? state : refusal === null ? (delivery?.state ?? 'waiting') : 'refused';
   const notes = [refusal, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
-  const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : inWords(note)));
+  const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : localize(note)));
   return (
     <>
       <Badge tone={tones[shown] ?? 'warning'}>{t(`machine.${shown}`)}</Badge>

@@ -16,14 +16,14 @@ import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts
 import { useSupplyFacts } from './facts.tsx';
 import { useGatewayEntries } from './gateway-entries.ts';
 import { AddMachineDialog } from './machine-dialogs.tsx';
-import { type Steering, SuppliedMachines, useSteering } from './supplied-machines.tsx';
+import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
 
-interface Shown {
+interface SupplyProps {
   readonly supply: SupplyView;
 }
 
 /** Shows the state of a supply. The badge is green only if every machine delivers, apart from those that were ended. */
-export function SupplyBadge({ supply }: Shown) {
+export function SupplyBadge({ supply }: SupplyProps) {
   const t = useTexts('supplies');
   const ofHome = useTexts('home');
   const { state, machines, obstacle } = supply;
@@ -37,11 +37,11 @@ export function SupplyBadge({ supply }: Shown) {
   return <Badge tone={working === all ? 'success' : 'neutral'}>{ofHome('flow.working', { working, all })}</Badge>;
 }
 
-export function SupplyDetail({ supply, onClose }: Shown & { readonly onClose: () => void }) {
+export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClose: () => void }) {
   const t = useTexts('supplies');
   const [tab, setTab] = useState('machines');
   const [isAdding, setAdding] = useState(false);
-  const steering = useSteering(supply);
+  const steering = useMachineActions(supply);
   const { fleet, from, machines } = supply;
   const isOpen = takesMachines(supply);
   // Poll the sources until the first machine is added, because a new source becomes usable only when its first readings arrive.
@@ -94,18 +94,18 @@ function NoMachines({ hasSource, hasReadings }: { readonly hasSource: boolean; r
   return <EmptyState icon={<Cable />} title={t(step)} text={t(`${step}.text`)} action={action} />;
 }
 
-function StateNotice({ supply: { state, hasSecondUse } }: Shown) {
+function StateNotice({ supply: { state, hasSecondUse } }: SupplyProps) {
   const t = useTexts('supplies');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const handOverError = useHandOver();
   if (state === 'joining') return <Joining />;
   if (state === 'needs-role') return <MissingRole wanted="owner" />;
   if (state === 'delegated') return handOverError ? <ErrorPanel error={handOverError} compact /> : <Notice>{t('preparing')}</Notice>;
   const problem = supplyProblems[state];
-  if (problem === undefined) return hasSecondUse && <Notice kind="warning">{inWords(secondUseNote)}</Notice>;
+  if (problem === undefined) return hasSecondUse && <Notice kind="warning">{localize(secondUseNote)}</Notice>;
   return (
-    <Notice kind="warning" title={inWords(problem.what)}>
-      {inWords(problem.remedy)}
+    <Notice kind="warning" title={localize(problem.what)}>
+      {localize(problem.remedy)}
     </Notice>
   );
 }
@@ -113,7 +113,7 @@ function StateNotice({ supply: { state, hasSecondUse } }: Shown) {
 /**
  * Asks for a pending decision of the customer: confirming the machines after a restore, or responding to columns that the maker has added.
  */
-function Questions({ supply: { supplyId, machines }, steering }: Shown & { readonly steering: Steering }) {
+function Questions({ supply: { supplyId, machines }, steering }: SupplyProps & { readonly steering: Steering }) {
   const t = useTexts('supplies');
   const confirming = useAction('supply.confirm');
   const asked = machines.find(({ unanswered }) => unanswered.length > 0);
@@ -141,7 +141,7 @@ function Questions({ supply: { supplyId, machines }, steering }: Shown & { reado
   );
 }
 
-function Details({ supply }: Shown) {
+function Details({ supply }: SupplyProps) {
   const t = useTexts('supplies');
   const asked = useSupplyFacts().asked(supply);
   return (

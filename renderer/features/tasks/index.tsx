@@ -34,7 +34,7 @@ export function TaskRow({ task, onFollow }: { readonly task: TaskView; readonly 
   const title = useTaskTitle();
   const stepText = useStepText();
   const cancel = useAction('app.cancelTask');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const running = task.state === 'running';
   const waiting = task.state === 'waiting-for-network';
   const subject = useSubject(task);
@@ -64,7 +64,7 @@ export function TaskRow({ task, onFollow }: { readonly task: TaskView; readonly 
         <ProgressBar
           label={task.progress === null ? t('starting') : stepText(task.progress.step)}
           value={task.progress?.fraction ?? null}
-          detail={task.progress?.detail === undefined ? undefined : inWords(task.progress.detail)}
+          detail={task.progress?.detail === undefined ? undefined : localize(task.progress.detail)}
         />
       )}
       {waiting && <p className={styles.subject}>{t('waiting')}</p>}

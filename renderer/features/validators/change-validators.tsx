@@ -51,17 +51,17 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   const waiting = (validators.data ?? []).filter((validator) => validator.networkId === networkId && !members.has(validator.listed.key));
   // Until the user chooses, select a running validator that is already waiting to join. If there is none, select "new".
   const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
-  const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
-  const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
+  const candidate = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
+  const isMember = candidate !== null && members.has(candidate.key) && !(change.kind === 'replace' && change.key === candidate.key);
   const authorities = useAction('ownNetwork.authorities');
   const busy = joining.running || following.running || changing.running;
-  const isReady = change.kind === 'remove' || chosen === 'new' || (comer !== null && !isMember);
+  const isReady = change.kind === 'remove' || chosen === 'new' || (candidate !== null && !isMember);
 
   const listed = async (): Promise<ListedValidatorView> => {
     if (chosen === 'file' && inFile !== null) return inFile;
     const own = (await authorities.run({ networkId })).members.find(({ isOwn }) => isOwn);
     const host = own === undefined ? '127.0.0.1' : new URL(own.url).hostname;
-    const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
+    const made = candidate === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: candidate };
     // Select this validator in the dialog, so that a retry reuses it instead of creating another validator.
     setWanted(made.validatorId);
     // Let the new validator catch up with the chain first.
@@ -69,13 +69,13 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     await following.run({ validatorId: made.validatorId, height: seen.height });
     return made.listed;
   };
-  const requestOf = async (): Promise<RequestOf<'ownNetwork.changeValidators'>['change']> => {
+  const buildChange = async (): Promise<RequestOf<'ownNetwork.changeValidators'>['change']> => {
     if (change.kind === 'remove') return { kind: 'remove', key: change.key };
     if (change.kind === 'replace') return { kind: 'replace', key: change.key, by: await listed() };
     return { kind: 'add', group: change.group, validator: await listed() };
   };
   const perform = async () => {
-    const { blockNumber } = await changing.run({ networkId, change: await requestOf() });
+    const { blockNumber } = await changing.run({ networkId, change: await buildChange() });
     toast({ kind: 'success', text: t('validatorsChanged', { block: blockNumber }) });
     onClose();
   };
@@ -113,9 +113,9 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
       <Stack gap={4}>
         <p>{t(`${change.kind}Text`, values)}</p>
         {change.kind !== 'remove' && (
-          <Comer waiting={waiting} chosen={chosen} onChoose={setWanted} inFile={inFile} onFile={setInFile} isDisabled={busy} />
+          <CandidateChoice waiting={waiting} chosen={chosen} onChoose={setWanted} inFile={inFile} onFile={setInFile} isDisabled={busy} />
         )}
-        {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(comer.key) })}</Text>}
+        {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(candidate.key) })}</Text>}
         <ErrorPanel error={authorities.error} compact />
         <TaskProgress task={joining} />
         <TaskProgress task={following} />
@@ -125,7 +125,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   );
 }
 
-interface ComerProps {
+interface CandidateChoiceProps {
   /** Validators on this computer that sync the network's chain but are not in a group yet. */
   readonly waiting: readonly JoinedValidatorView[];
   readonly chosen: string;
@@ -136,7 +136,7 @@ interface ComerProps {
 }
 
 /** Lets the operator choose the incoming validator: one that is waiting on this computer, a new one, or one from a file. */
-function Comer({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: ComerProps) {
+function CandidateChoice({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: CandidateChoiceProps) {
   const t = useTexts('network');
   const reading = useAction('file.readValidator');
   return (

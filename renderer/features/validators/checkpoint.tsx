@@ -9,7 +9,7 @@ import styles from '../network/network.module.css';
 
 export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   // Errors are ignored here, because the health notice on the same screen already reports an unreachable chain.
   const { data } = useCall('ownNetwork.checkpoint', { networkId }, { everyMs: 30_000 });
   const publishing = useAction('ownNetwork.publishCheckpoint');
@@ -20,12 +20,12 @@ export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
       () => undefined, // the error panel shows the error
     );
   return (
-    <Notice kind="warning" title={inWords(data.summary)}>
+    <Notice kind="warning" title={localize(data.summary)}>
       <Stack gap={3}>
         <ol className={styles.steps}>
           {data.steps.map(({ text, isDone }) => (
-            <li key={inWords(text)}>
-              {inWords(text)} {isDone && <Badge tone="success">{t('checkpoint.done')}</Badge>}
+            <li key={localize(text)}>
+              {localize(text)} {isDone && <Badge tone="success">{t('checkpoint.done')}</Badge>}
             </li>
           ))}
         </ol>

@@ -71,7 +71,7 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
         <span className={styles.serviceName}>{networkName}</span>
         <ServiceBadge state={state === 'running' && standing?.isCaughtUp === false ? 'behind' : state} />
       </div>
-      <Standing standing={standing} />
+      <SyncStatus standing={standing} />
       <div className={styles.facts}>
         <span>
           {t('key')} <Copyable text={listed.key} label={t('key')} />
@@ -139,7 +139,7 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
   );
 }
 
-function Standing({ standing }: Pick<JoinedValidatorView, 'standing'>) {
+function SyncStatus({ standing }: Pick<JoinedValidatorView, 'standing'>) {
   const t = useTexts('network');
   if (standing === null) return null;
   const { height, group, isMute, isCaughtUp, connected, others } = standing;

@@ -9,7 +9,7 @@ export function useMemberName(groups: ValidatorsView['groups']): (key: string) =
   const t = useTexts('network');
   return (key) => {
     const group = groups.findIndex((members) => members.some((member) => member.key === key));
-    const place = groups[group]?.findIndex((member) => member.key === key) ?? -1;
-    return place < 0 ? shortHex(key) : `${t('groupName', { group: group + 1 })}, ${t('memberName', { member: place + 1 })}`;
+    const index = groups[group]?.findIndex((member) => member.key === key) ?? -1;
+    return index < 0 ? shortHex(key) : `${t('groupName', { group: group + 1 })}, ${t('memberName', { member: index + 1 })}`;
   };
 }

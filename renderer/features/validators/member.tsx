@@ -25,7 +25,7 @@ type Peer = MemberView['peers'][number];
 export function Member({ member, seen, onChange, onClose }: MemberProps) {
   const t = useTexts('network');
   const language = useLanguage();
-  const inWords = useLocalizedText();
+  const localize = useLocalizedText();
   const number = (value: number | null) => (value === null ? t('unknownNow') : <Count value={value} />);
   const nameOf = useMemberName(seen.groups);
   const total = (count: (peer: Peer) => number) => member.peers.reduce((sum, peer) => sum + count(peer), 0);
@@ -40,8 +40,8 @@ export function Member({ member, seen, onChange, onClose }: MemberProps) {
           </Notice>
         )}
         {member.blocker !== null && (
-          <Notice kind="warning" title={inWords(member.blocker.what)}>
-            {inWords(member.blocker.remedy)}
+          <Notice kind="warning" title={localize(member.blocker.what)}>
+            {localize(member.blocker.remedy)}
           </Notice>
         )}
         {member.blocker === null && (member.state === 'behind' || member.state === 'alone') && (
@@ -97,7 +97,7 @@ export function Member({ member, seen, onChange, onClose }: MemberProps) {
                 <Text as="span" strong>
                   {nameOf(key)}:
                 </Text>{' '}
-                {fault === null ? '' : `${inWords(fault.what)} ${inWords(fault.consequence)} ${inWords(fault.remedy)}`}
+                {fault === null ? '' : `${localize(fault.what)} ${localize(fault.consequence)} ${localize(fault.remedy)}`}
               </li>
             ))}
           </ul>

@@ -48,34 +48,38 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
     network.isNode ? undefined : services.data?.find(({ id }) => id === `validator-${networkId}-${group + 1}`);
   return (
     <Query result={validators}>
-      {(seen) => (
+      {(overview) => (
         <Stack gap={8}>
           <Health network={network}>
-            <p>{t('spareGroups', { count: seen.resilience.groupsToSpare })}</p>
+            <p>{t('spareGroups', { count: overview.resilience.groupsToSpare })}</p>
           </Health>
           <CheckpointSteps networkId={networkId} />
-          <Misbehaviour networkId={networkId} groups={seen.groups} onReplace={(key) => setChange({ kind: 'replace', key })} />
+          <Misbehaviour networkId={networkId} groups={overview.groups} onReplace={(key) => setChange({ kind: 'replace', key })} />
           <Section
             title={t('groups')}
-            lead={t('voting', { voting: seen.resilience.groupsThatVote, groups: seen.groups.length, quorum: seen.resilience.quorum })}
+            lead={t('voting', {
+              voting: overview.resilience.groupsThatVote,
+              groups: overview.groups.length,
+              quorum: overview.resilience.quorum,
+            })}
           >
             <Stack gap={6}>
-              {seen.groups.map((members, group) => (
+              {overview.groups.map((members, group) => (
                 <Group
                   // biome-ignore lint/suspicious/noArrayIndexKey: the index identifies the group.
                   key={group}
                   networkId={networkId}
                   group={group}
                   members={members}
-                  seen={seen}
+                  seen={overview}
                   service={serviceOf(group)}
                   onChange={setChange}
                 />
               ))}
             </Stack>
           </Section>
-          <Details seen={seen} />
-          {change !== null && <ChangeValidators networkId={networkId} seen={seen} change={change} onClose={() => setChange(null)} />}
+          <Details seen={overview} />
+          {change !== null && <ChangeValidators networkId={networkId} seen={overview} change={change} onClose={() => setChange(null)} />}
         </Stack>
       )}
     </Query>

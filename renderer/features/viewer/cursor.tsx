@@ -9,7 +9,7 @@ import { LineName } from './panel.tsx';
 import { areaOf, hasProblem, periodAt } from './periods.tsx';
 import { between, clamp, covers, fractionOf, moved, zoomed } from './ranges.ts';
 import type { View } from './use-view.ts';
-import { useWords } from './use-words.ts';
+import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 /** A shorter drag is a click. */
@@ -75,9 +75,9 @@ export function Cursor({ view }: { readonly view: View }) {
 
   const pressKey = (event: KeyboardEvent) => {
     const at = cursor?.at ?? range.from + span / 2;
-    const goTo = (place: number) => setPosition({ at: place, height: null });
+    const goTo = (x: number) => setPosition({ at: x, height: null });
     const step = (direction: number) =>
-      event.shiftKey ? change({ choice: moved(range, extent, direction / 2) }) : goTo(nextPlace(view, at, direction));
+      event.shiftKey ? change({ choice: moved(range, extent, direction / 2) }) : goTo(nextCursorPosition(view, at, direction));
     const zoom = (factor: number) => change({ choice: zoomed(range, extent, factor, at) });
     const actions: Record<string, () => void> = {
       ArrowLeft: () => step(-1),
@@ -123,23 +123,23 @@ export function Cursor({ view }: { readonly view: View }) {
 }
 
 /** Returns the cursor's position after an arrow key. With few readings, it jumps to the next reading. Otherwise it moves by `STEP`. */
-function nextPlace({ lines, range }: View, at: number, direction: number): number {
-  const places = [...new Set(lines.flatMap(({ trace }) => trace?.at.filter((_, index) => trace.mean[index] !== null) ?? []))];
-  const ahead = places.filter((place) => (place - at) * direction > 0).toSorted((one, other) => (one - other) * direction);
-  const reading = places.length <= 1 / STEP ? ahead[0] : undefined;
+function nextCursorPosition({ lines, range }: View, at: number, direction: number): number {
+  const positions = [...new Set(lines.flatMap(({ trace }) => trace?.at.filter((_, index) => trace.mean[index] !== null) ?? []))];
+  const ahead = positions.filter((x) => (x - at) * direction > 0).toSorted((one, other) => (one - other) * direction);
+  const reading = positions.length <= 1 / STEP ? ahead[0] : undefined;
   return clamp(reading ?? at + direction * STEP * (range.to - range.from), range.from, range.to);
 }
 
 function Readout({ view, at, height }: Position & { readonly view: View }) {
   const t = useTexts('viewer');
-  const words = useWords(view);
+  const format = useViewFormat(view);
   const { range } = view;
   const pointOf = (line: Line) => {
     const values = line.trace && valuesAt(line.trace, at, STEP * (range.to - range.from));
     if (values === undefined) return { line, at: undefined, text: t('cursor.none') };
     const { least, greatest } = values;
-    const high = words.value(greatest, line.unit);
-    return { line, at: values.at, text: least === greatest ? high : t('band.between', { low: words.value(least, ''), high }) };
+    const high = format.value(greatest, line.unit);
+    return { line, at: values.at, text: least === greatest ? high : t('band.between', { low: format.value(least, ''), high }) };
   };
   const points = view.lines.map(pointOf);
   const [nearest = at] = points.flatMap((point) => point.at ?? []).toSorted((one, other) => Math.abs(one - at) - Math.abs(other - at));
@@ -149,13 +149,13 @@ function Readout({ view, at, height }: Position & { readonly view: View }) {
   const side = left < 50 ? { left: `${left}%` } : { right: `${100 - left}%` };
   return (
     <div className={styles.readout} style={{ ...side, top: `${top}%`, translate: `0 -${top}%` }}>
-      <strong>{isExact ? words.place(nearest) : t('cursor.around', { place: words.place(nearest) })}</strong>
+      <strong>{isExact ? format.place(nearest) : t('cursor.around', { place: format.place(nearest) })}</strong>
       {points.map(({ line, at: own = nearest, text }) => (
         <div key={line.key}>
           <LineName line={line} />
           <span>
             {text}
-            {(line.shift !== 0 || (line.trace?.isExact && own !== nearest)) && <small> ({words.place(own - line.shift)})</small>}
+            {(line.shift !== 0 || (line.trace?.isExact && own !== nearest)) && <small> ({format.place(own - line.shift)})</small>}
           </span>
         </div>
       ))}

@@ -31,12 +31,12 @@ export function FleetViewer({ fleet }: { readonly fleet: FleetView }) {
     .slice(0, FIRST_SERIES_MAX)
     .map(({ name }) => name);
   if (latest.length === 0) return <Text tone="quiet">{t('empty')}</Text>;
-  const place = fleet.template.columns.findIndex(({ kind }) => kind === 'number');
+  const columnIndex = fleet.template.columns.findIndex(({ kind }) => kind === 'number');
   return (
     <Viewer
       subject={{ kind: 'fleet', id: fleet.name }}
       name={fleet.name}
-      firstCompared={selectionsOf(fleet, latest, place < 0 ? [] : [String(place + 1)])}
+      firstCompared={selectionsOf(fleet, latest, columnIndex < 0 ? [] : [String(columnIndex + 1)])}
       seriesChoice={(view) => <FleetChoice fleet={fleet} view={view} />}
     />
   );

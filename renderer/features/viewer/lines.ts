@@ -39,7 +39,7 @@ const FIRST_PANELS_MAX = 4;
 export const keyOf = (subject: ViewerSubject, series = '') =>
   JSON.stringify([subject.kind, subject.id, subject.kind === 'fleet' && subject.machine, series]);
 export const isLive = ({ kind }: ViewerSubject) => kind !== 'dataset' && kind !== 'purchase';
-export const strokeOf = (place: number) => ({ colour: `--series-${place % COLOURS}`, isDashed: place >= COLOURS });
+export const strokeOf = (index: number) => ({ colour: `--series-${index % COLOURS}`, isDashed: index >= COLOURS });
 
 /**
  * Returns the key of the panel in which a series is drawn. Series with the same unit share a panel.
@@ -70,8 +70,8 @@ export function firstIds(series: readonly ViewerSeries[]): string[] {
 export function valuesAt(trace: ViewerTrace, at: number, reach: number) {
   const nearest = pointAt(trace, at, reach);
   if (nearest === undefined) return undefined;
-  const indexes = trace.at.flatMap((place, index) =>
-    index === nearest || (!trace.isExact && Math.abs(place - at) <= reach / 2) ? index : [],
+  const indexes = trace.at.flatMap((position, index) =>
+    index === nearest || (!trace.isExact && Math.abs(position - at) <= reach / 2) ? index : [],
   );
   return {
     at: trace.at[nearest] as number,
@@ -82,7 +82,7 @@ export function valuesAt(trace: ViewerTrace, at: number, reach: number) {
 
 /** Returns the index of the point that is nearest to `at`. In a gap and beyond the ends, the point must be within `reach`. */
 function pointAt(trace: ViewerTrace, at: number, reach: number): number | undefined {
-  const before = trace.at.findLastIndex((place) => place <= at);
+  const before = trace.at.findLastIndex((position) => position <= at);
   const hasValue = (index: number) => typeof trace.mean[index] === 'number';
   const distance = (index: number) => Math.abs((trace.at[index] as number) - at);
   const isOnLine = hasValue(before) && hasValue(before + 1);

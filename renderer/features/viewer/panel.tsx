@@ -14,7 +14,7 @@ import { isFailed } from './periods.tsx';
 import { type Drawing, plotOf, scaleOf } from './plot.ts';
 import type { Range } from './ranges.ts';
 import type { View } from './use-view.ts';
-import { useWords } from './use-words.ts';
+import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 export function LineName({ line: { colour, isDashed, label } }: { readonly line: Line }) {
@@ -33,7 +33,7 @@ interface PanelProps extends Pick<Drawing, 'lines' | 'gutter'> {
 
 export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
   const t = useTexts('viewer');
-  const words = useWords(view);
+  const format = useViewFormat(view);
   const cause = view.period?.cause;
   const hasCause = lines.some(({ key }) => key === keyOf(view.own.subject, cause?.series ?? ''));
   const drawing = {
@@ -43,12 +43,12 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
     failedPeriods: view.periods.filter(isFailed).map(({ startMs, endMs }) => ({ from: startMs, to: endMs })),
     marked: hasCause && cause?.value != null ? { at: cause.from, value: cause.value } : null,
   };
-  const place = usePlot(drawing, view.range, onGutter);
+  const container = usePlot(drawing, view.range, onGutter);
   const describe = (line: Line) =>
     t(line.trace?.statistics.count ? 'panel' : 'panel.empty', {
       name: line.label,
-      least: words.statistics(line).least,
-      greatest: words.statistics(line).greatest,
+      least: format.statistics(line).least,
+      greatest: format.statistics(line).greatest,
     });
   // All machines of a fleet have the same band, so the legend describes it only once.
   const namesBand = (line: Line) => line.band && (!view.isFleet || line === lines.at(-1));
@@ -57,11 +57,11 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
       <figcaption className={styles.caption}>
         {lines.map((line) => (
           <span key={line.key}>
-            <LineName line={line} /> {namesBand(line) && <span className={styles.band}>{words.band(line)}</span>}
+            <LineName line={line} /> {namesBand(line) && <span className={styles.band}>{format.band(line)}</span>}
           </span>
         ))}
       </figcaption>
-      <div ref={place} role="img" aria-label={lines.map(describe).join(' ')} className={styles.plot} />
+      <div ref={container} role="img" aria-label={lines.map(describe).join(' ')} className={styles.plot} />
       {lines.every(({ trace }) => trace?.statistics.count === 0) && <span className={styles.nothing}>{t('nothing')}</span>}
     </figure>
   );
@@ -70,8 +70,8 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
 /** The x axis of all panels. It stays in sight while they scroll. */
 export function SharedAxis({ view, gutter, onGutter }: Omit<PanelProps, 'lines'>) {
   const drawing = { ...useFrame(view, gutter), lines: [], isAxis: true, failedPeriods: [], marked: null };
-  const place = usePlot(drawing, view.range, onGutter);
-  return <div ref={place} className={styles.axis} />;
+  const container = usePlot(drawing, view.range, onGutter);
+  return <div ref={container} className={styles.axis} />;
 }
 
 function useFrame({ outline, zone }: View, gutter: number) {
@@ -83,13 +83,13 @@ function useFrame({ outline, zone }: View, gutter: number) {
  * The chart is rebuilt when the drawing changes, for example when more detailed points arrive.
  */
 function usePlot(latest: Drawing, { from, to }: Range, onGutter: PanelProps['onGutter']) {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
   const drawn = useRef(latest);
   const drawing = replaceEqualDeep(drawn.current, latest);
   const currentPlot = useEffectEvent(() => plotOf(drawing, { from, to }, onGutter));
   useLayoutEffect(() => {
-    const element = place.current;
+    const element = container.current;
     if (element === null) return;
     drawn.current = drawing;
     return mountPlot(element, (size) => {
@@ -99,5 +99,5 @@ function usePlot(latest: Drawing, { from, to }: Range, onGutter: PanelProps['onG
     });
   }, [drawing]);
   useLayoutEffect(() => plot.current?.setScale('x', scaleOf({ from, to }, drawing.isTime)), [from, to, drawing.isTime]);
-  return place;
+  return container;
 }

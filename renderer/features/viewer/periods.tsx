@@ -17,7 +17,7 @@ import { ProtectionButton } from '../protection/protection-button.tsx';
 import { keyOf } from './lines.ts';
 import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
 import type { View } from './use-view.ts';
-import { useWords } from './use-words.ts';
+import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 type Period = Omit<ViewerPeriods, 'count'>;
@@ -48,10 +48,10 @@ export function PeriodLane({ view }: { readonly view: View }) {
   const rangeText = useRangeText(zoneName(view.zone));
   const { range, period: picked, change } = view;
   const periods = view.periods.filter(({ startMs, endMs }) => overlaps({ from: startMs, to: endMs }, range));
-  const legend = Object.entries(appearances).flatMap(([state, look]) => {
+  const legend = Object.entries(appearances).flatMap(([state, appearance]) => {
     const runs = periods.filter((run) => stateOf(view, run) === state);
     const count = runs.reduce((sum, run) => sum + run.count, 0);
-    return count === 0 ? [] : { state, look, runs, text: `${ofListings(`period.${state}`)}: ${formatCount(count, language)}` };
+    return count === 0 ? [] : { state, look: appearance, runs, text: `${ofListings(`period.${state}`)}: ${formatCount(count, language)}` };
   });
   // Selects the clicked period.
   // A failed period may be drawn wider than it really is, so the clicked element takes priority over the pointer's position.
@@ -66,8 +66,8 @@ export function PeriodLane({ view }: { readonly view: View }) {
    * The first press selects the newest period in that state, and each further press selects the one before it.
    */
   const pickPrevious = (runs: readonly Period[]) => {
-    const goesOn = picked !== null && runs.some(({ state, startMs }) => state === picked.state && startMs < picked.startMs);
-    const beforeMs = goesOn ? picked.startMs : range.to;
+    const hasEarlier = picked !== null && runs.some(({ state, startMs }) => state === picked.state && startMs < picked.startMs);
+    const beforeMs = hasEarlier ? picked.startMs : range.to;
     change({ periodAtMs: Math.min(beforeMs, runs.findLast(({ startMs }) => startMs < beforeMs)?.endMs ?? beforeMs) - 1 });
   };
   return (
@@ -116,8 +116,8 @@ export function PeriodLane({ view }: { readonly view: View }) {
 /** Lists the latest visible periods that were skipped, or whose readings do not meet the expectations in their fleet's template. */
 export function Findings({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
-  const inWords = useLocalizedText();
-  const words = useWords(view);
+  const localize = useLocalizedText();
+  const format = useViewFormat(view);
   const all = view.selections.flatMap(({ subject, name }) =>
     (view.findings[keyOf(subject)] ?? []).map((finding) => ({ ...finding, name })),
   );
@@ -129,7 +129,7 @@ export function Findings({ view }: { readonly view: View }) {
       <Stack gap={2}>
         {shown.map(({ name, startMs: from, endMs: to, why }) => (
           <Row key={`${name} ${from}`} wrap>
-            <p>{`${view.isFleet ? `${name}, ` : ''}${words.range({ from, to })}: ${inWords(why)}`}</p>
+            <p>{`${view.isFleet ? `${name}, ` : ''}${format.range({ from, to })}: ${localize(why)}`}</p>
             <Button size="small" onPress={() => view.change({ choice: { from, to } })}>
               {t('period.zoom')}
             </Button>
@@ -144,20 +144,20 @@ export function Findings({ view }: { readonly view: View }) {
 export function PeriodNotice({ view, period }: { readonly view: View; readonly period: ViewerPeriod }) {
   const t = useTexts('viewer');
   const ofListings = useTexts('listings');
-  const inWords = useLocalizedText();
-  const words = useWords(view);
+  const localize = useLocalizedText();
+  const format = useViewFormat(view);
   const { startMs, endMs, reason, cause, offerIds } = period;
   const side = view.own.subject.kind === 'feed' ? 'owner' : 'consumer';
   const state = stateOf(view, period);
   const { title = view.own.name, unit = '' } = view.own.all.find(({ id }) => id === cause?.series) ?? {};
   const causeText = ({ from, to, value, bound }: NonNullable<typeof cause>) =>
     value === null || bound === null
-      ? t('cause.gap', { title, from: words.place(from), to: words.place(to) })
+      ? t('cause.gap', { title, from: format.place(from), to: format.place(to) })
       : t(value > bound ? 'cause.above' : 'cause.below', {
           title,
-          bound: words.value(bound, unit),
-          value: words.value(value, unit),
-          time: words.place(from),
+          bound: format.value(bound, unit),
+          value: format.value(value, unit),
+          time: format.place(from),
         });
   // A slow series needs a wider range to show the reading's neighbours.
   const count = view.lines.find(({ id }) => id === cause?.series)?.trace?.statistics.count ?? 0;
@@ -166,12 +166,12 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
     <div ref={reveal}>
       <Notice
         kind={appearances[state] === 'failed' ? 'warning' : 'info'}
-        title={`${words.range({ from: startMs, to: endMs })}: ${ofListings(`period.${state}`)}`}
+        title={`${format.range({ from: startMs, to: endMs })}: ${ofListings(`period.${state}`)}`}
         action={<IconButton size="small" label={t('period.close')} icon={<X />} onPress={() => view.change({ periodAtMs: null })} />}
       >
         <Stack gap={1}>
           {state === 'outside' && <p>{t('period.outside', { name: view.own.name })}</p>}
-          {reason !== null && cause?.value == null && <p>{inWords(reason)}</p>}
+          {reason !== null && cause?.value == null && <p>{localize(reason)}</p>}
           {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
           {cause !== null && <p>{causeText(cause)}</p>}
           <Row wrap>

@@ -34,15 +34,15 @@ export interface Drawing {
 const faded = (colour: string, percent: number) => `color-mix(in srgb, ${token(colour)} ${percent}%, transparent)`;
 
 /** Converts milliseconds or a row number to an x value for uPlot, which counts time in seconds. */
-const placeOf = (at: number, isTime: boolean) => (isTime ? at / 1000 : at);
-export const scaleOf = ({ from, to }: Range, isTime: boolean) => ({ min: placeOf(from, isTime), max: placeOf(to, isTime) });
+const toPlotX = (at: number, isTime: boolean) => (isTime ? at / 1000 : at);
+export const scaleOf = ({ from, to }: Range, isTime: boolean) => ({ min: toPlotX(from, isTime), max: toPlotX(to, isTime) });
 
 /** Returns the options and data for uPlot. `onGutter` is called with the required width if the labels of the y-axis do not fit. */
 export function plotOf(drawing: Drawing, range: Range, onGutter: (width: number) => void) {
   const { isTime, zone, language, isAxis, gutter } = drawing;
   const lines = drawing.lines.flatMap(({ trace, ...line }) => (trace?.at.length ? { ...line, trace } : []));
   const tables = lines.map(
-    ({ trace }): uPlot.AlignedData => [trace.at.map((at) => placeOf(at, isTime)), trace.greatest, trace.least, trace.mean],
+    ({ trace }): uPlot.AlignedData => [trace.at.map((at) => toPlotX(at, isTime)), trace.greatest, trace.least, trace.mean],
   );
   const isEmpty = tables.length === 0;
   // uPlot draws its axes only if it has a series.
@@ -80,8 +80,8 @@ export function plotOf(drawing: Drawing, range: Range, onGutter: (width: number)
       },
     ],
     series: isEmpty ? [{}, {}] : [{}, ...lines.flatMap((line) => seriesOf(line, line.trace, isTime))],
-    bands: lines.flatMap(({ colour, trace }, place): uPlot.Band[] =>
-      trace.isExact ? [] : [{ series: [3 * place + 1, 3 * place + 2], fill: faded(colour, 22) }],
+    bands: lines.flatMap(({ colour, trace }, index): uPlot.Band[] =>
+      trace.isExact ? [] : [{ series: [3 * index + 1, 3 * index + 2], fill: faded(colour, 22) }],
     ),
     hooks: {
       drawClear: [(plot) => drawAreas(plot, { ...drawing, lines })],
@@ -98,8 +98,8 @@ export function plotOf(drawing: Drawing, range: Range, onGutter: (width: number)
 function seriesOf({ colour, isDashed }: Line, { at, mean, isExact }: ViewerTrace, isTime: boolean): uPlot.Series[] {
   // A point between two gaps always gets a dot, because no line segment would show it.
   const hasDot = (index: number) => (isExact && at.length <= DOTS_MAX) || (mean[index - 1] == null && mean[index + 1] == null);
-  const dots = new Set(at.filter((_, index) => hasDot(index)).map((place) => placeOf(place, isTime)));
-  const filter = (plot: uPlot) => Array.from(plot.data[0]).flatMap((place, index) => (dots.has(place) ? index : []));
+  const dots = new Set(at.filter((_, index) => hasDot(index)).map((x) => toPlotX(x, isTime)));
+  const filter = (plot: uPlot) => Array.from(plot.data[0]).flatMap((x, index) => (dots.has(x) ? index : []));
   const points = { show: false, filter, size: 5, fill: token(colour) };
   const edge = { show: !isExact, stroke: faded(colour, 55), width: 1, points };
   return [edge, edge, { stroke: token(colour), width: 1.5, dash: isDashed ? [6, 4] : [], points }];
@@ -109,7 +109,7 @@ function drawAreas(plot: uPlot, { lines, failedPeriods, isTime }: Drawing): void
   const { ctx, bbox } = plot;
   for (const { band } of lines) if (band) shade(plot, 'y', band, faded('--success-soft', 60));
   const failed = token('--warning-soft');
-  for (const { from, to } of failedPeriods) shade(plot, 'x', [placeOf(from, isTime), placeOf(to, isTime)], failed);
+  for (const { from, to } of failedPeriods) shade(plot, 'x', [toPlotX(from, isTime), toPlotX(to, isTime)], failed);
   ctx.save();
   ctx.lineWidth = uPlot.pxRatio;
   ctx.setLineDash([4 * uPlot.pxRatio]);
@@ -124,7 +124,7 @@ function drawAreas(plot: uPlot, { lines, failedPeriods, isTime }: Drawing): void
 function drawRing(plot: uPlot, { marked, isTime }: Drawing): void {
   if (marked === null) return;
   const { ctx, bbox } = plot;
-  const x = plot.valToPos(placeOf(marked.at, isTime), 'x', true);
+  const x = plot.valToPos(toPlotX(marked.at, isTime), 'x', true);
   if (x < bbox.left || x > bbox.left + bbox.width) return;
   ctx.save();
   ctx.strokeStyle = token('--danger');

@@ -103,7 +103,7 @@ function Pages({
   const loadPage = useCallback(
     async (offset: number, count: number) => {
       const { rows } = await call('viewer.rows', { ...request, offset, count });
-      if (zone === null) return rows.map((row, place) => [String(Math.max(1, request.from ?? 1) + offset + place), ...row]);
+      if (zone === null) return rows.map((row, index) => [String(Math.max(1, request.from ?? 1) + offset + index), ...row]);
       const shownZone = zoneOfDataset({ zone });
       return rows.map(([time = '', ...cells]) => [isoInZone(time, shownZone), ...cells]);
     },

@@ -51,7 +51,7 @@ export function SeriesDialog({ view, of: { subject, name }, onClose }: DialogPro
   const alike = numbers.filter((series) => panels.has(panelOf(series)));
   const ids = ticked ?? firstIds(alike.length > 0 ? alike : numbers).slice(0, room);
   const labels = useDistinctNames()(numbers.map((series) => ({ name: columnName(series), number: Number(series.id) + 1 || null })));
-  const options = numbers.map(({ id }, place) => ({ id, label: labels[place] as string }));
+  const options = numbers.map(({ id }, index) => ({ id, label: labels[index] as string }));
   const show = () => view.select({ subject, name, ids });
   const choices = <Checklist of="series" options={options} ids={ids} room={room} onChange={setTicked} />;
   return (

@@ -11,12 +11,12 @@ import type { Line } from './lines.ts';
 import { LineName } from './panel.tsx';
 import { partWithData, shifted } from './ranges.ts';
 import type { View } from './use-view.ts';
-import { statisticNames, useWords } from './use-words.ts';
+import { statisticNames, useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 export function Statistics({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
-  const words = useWords(view);
+  const format = useViewFormat(view);
   const hide = (line: Line) => {
     const { subject, name, ids } = view.selections.find((each) => each.subject === line.subject) ?? view.own;
     view.select({ subject, name, ids: ids.filter((id) => id !== line.id) });
@@ -43,7 +43,7 @@ export function Statistics({ view }: { readonly view: View }) {
                 <th scope="row">
                   <LineName line={line} />
                 </th>
-                {Object.entries(words.statistics(line)).map(([name, text]) => (
+                {Object.entries(format.statistics(line)).map(([name, text]) => (
                   <td key={name}>{text}</td>
                 ))}
                 <td>
@@ -63,14 +63,14 @@ export function Statistics({ view }: { readonly view: View }) {
 /** Adds a note if the data begins or ends within the visible range, because the coverage can still be 100% in that case. */
 function PartialData({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
-  const words = useWords(view);
+  const format = useViewFormat(view);
   return view.selections.map(({ subject, name, extent, shift }) => {
     const range = shifted(view.range, -shift);
     const part = extent && partWithData(range, extent, view.nowMs);
     if (!part) return null;
     return (
       <Text key={name} tone="quiet">
-        {t('statistics.partial', { name, range: words.range(part) })}{' '}
+        {t('statistics.partial', { name, range: format.range(part) })}{' '}
         {subject.kind === 'feed' && range.from < part.from && t('statistics.older')}
       </Text>
     );

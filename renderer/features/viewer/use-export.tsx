@@ -9,7 +9,7 @@ import { ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Line, panelOf } from './lines.ts';
 import { pictureOf } from './picture.ts';
 import { tablesOf, type View } from './use-view.ts';
-import { useWords } from './use-words.ts';
+import { useViewFormat } from './use-words.ts';
 
 /**
  * Returns the menu, and an element that shows the export's progress or result. `viewer` is the element that contains the charts' canvases.
@@ -17,7 +17,7 @@ import { useWords } from './use-words.ts';
 export function useExport(view: View, viewer: RefObject<HTMLElement | null>, subtitle: string) {
   const t = useTexts('viewer');
   const ofReceived = useTexts('received');
-  const words = useWords(view);
+  const words = useViewFormat(view);
   const ofSubject = useTask('viewer.export');
   const ofFleet = useTask('fleet.export');
   const exporting = view.isFleet ? ofFleet : ofSubject;
@@ -27,7 +27,7 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
   };
   const savePicture = async () => {
     const legends = [...Map.groupBy(view.lines.map(legendOf), panelOf).values()];
-    const panels = [...(viewer.current?.querySelectorAll('canvas') ?? [])].map((plot, place) => ({ plot, legend: legends[place] ?? [] }));
+    const panels = [...(viewer.current?.querySelectorAll('canvas') ?? [])].map((plot, index) => ({ plot, legend: legends[index] ?? [] }));
     const { name } = view.own;
     const { path } = await call('file.savePicture', { name: name.slice(0, 60), png: pictureOf(name, subtitle, panels) });
     if (path !== null) toast({ kind: 'success', text: ofReceived('saved', { name: path.split(/[/\\]/).at(-1) }) });

@@ -95,8 +95,8 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
   const ownIds = cause ? [...chosenIds.slice(0, SERIES_READ_MAX - 1), cause.id] : chosenIds;
 
   const others = useQueries({ queries: compared.map((other) => outlineQuery(other.subject)) });
-  const own = resolved({ subject, name, ids: ownIds }, outline);
-  const added = compared.map((other, place) => resolved(other, others[place]?.data));
+  const own = resolveSelection({ subject, name, ids: ownIds }, outline);
+  const added = compared.map((other, index) => resolveSelection(other, others[index]?.data));
   const shiftOf = ({ extent }: typeof own) => (extent && own.extent ? Math.round(own.extent.from - extent.from) : 0);
   const isAligned = choices.alignsStarts ?? added.every(({ extent }) => !extent || !own.extent || !overlaps(extent, own.extent));
   const selections = isFleet ? added : [own, ...added.map((each) => ({ ...each, shift: isAligned ? shiftOf(each) : 0 }))];
@@ -124,15 +124,15 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
       number: Number(series.id) + 1 || null,
     })),
   );
-  const lines = shown.map(({ selection, series }, place): Line => {
+  const lines = shown.map(({ selection, series }, index): Line => {
     const key = keyOf(selection.subject, series.id);
     const ownBand = selection === own ? bandOf?.(series) : undefined;
     const { shift } = selection;
-    const label = isFleet ? selection.name : (labels[place] as string);
+    const label = isFleet ? selection.name : (labels[index] as string);
     const trace = readings.result.data?.traces.find((each) => each.key === key);
     return {
       ...series,
-      ...strokeOf(place),
+      ...strokeOf(index),
       key,
       subject: selection.subject,
       label: shift === 0 ? label : t('compare.shifted', { name: label }),
@@ -177,7 +177,7 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
 }
 
 /** Looks up the series of a selection. A series that has gone, for example from a source, is left out. */
-function resolved({ subject, name, ids }: Selection, outline: ViewerOutline | undefined) {
+function resolveSelection({ subject, name, ids }: Selection, outline: ViewerOutline | undefined) {
   const all = outline?.series ?? [];
   const shown = ids.flatMap((id) => all.find((series) => series.id === id) ?? []);
   return { subject, name, ids: shown.map(({ id }) => id), shown, all, extent: outline?.extent, shift: 0 };

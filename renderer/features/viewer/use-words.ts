@@ -17,7 +17,7 @@ export const statisticNames = ['least', 'mean', 'greatest', 'count', 'coverage']
 
 export const withUnit = (figure: string, unit: string) => `${figure} ${unitForPeople(unit)}`.trim();
 
-export function useWords({ outline: { axis }, zone }: View) {
+export function useViewFormat({ outline: { axis }, zone }: View) {
   const t = useTexts('viewer');
   const language = useLanguage();
   const locale = localeOf[language];

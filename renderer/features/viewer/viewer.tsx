@@ -24,7 +24,7 @@ import { CompareDialog, SeriesDialog } from './series-dialog.tsx';
 import { Statistics } from './statistics.tsx';
 import { useExport } from './use-export.tsx';
 import { outlineQuery, useView, type View, type ViewOptions } from './use-view.ts';
-import { useWords } from './use-words.ts';
+import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 /**
@@ -80,7 +80,7 @@ function OpenViewer({
   const [dialog, setDialog] = useState<'series' | 'compare' | 'sell' | 'share' | null>(null);
   const [tab, setTab] = useState('statistics');
   const close = () => setDialog(null);
-  const rangeText = `${useWords(view).range(range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`;
+  const rangeText = `${useViewFormat(view).range(range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`;
   const heading = view.isFleet && lines[0] ? `${columnName(lines[0])} · ${rangeText}` : rangeText;
   const exporting = useExport(view, element, heading);
   const numbers = own.all.filter(({ kind }) => kind === 'number').length;

@@ -9,7 +9,7 @@
 import { globSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { openChain } from './chain.ts';
 import { copyFolder } from './folders.ts';
 import { changeDocuments, openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
@@ -27,7 +27,7 @@ export async function generate(checkout: string, folder: string, sales: number):
   const copies = join(folder, 'templates');
   const open = (name: string) => {
     copyFolder(join(folder, name), join(copies, name));
-    return openParticipant({ home: join(copies, name), lock });
+    return unlockMemberHome({ home: join(copies, name), lock });
   };
   const members = await Promise.all([open('owner'), ...buyers.map(open)]);
   const [owner] = members;

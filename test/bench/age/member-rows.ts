@@ -103,8 +103,8 @@ export async function crowd(scene: Scene): Promise<void> {
 
 export async function restore(scene: Scene): Promise<void> {
   const { programs, note, sales } = scene;
-  const words = ['join', '--network', programs.at('Alder/network.json'), '--restore', '--phrase-fd', '0'];
-  await programs.start('restored', words, `${seedIn(programs.folder).ownerPhrase}\n`).output();
+  const args = ['join', '--network', programs.at('Alder/network.json'), '--restore', '--phrase-fd', '0'];
+  await programs.start('restored', args, `${seedIn(programs.folder).ownerPhrase}\n`).output();
   await makeOpeningCheap(programs.at('restored'), lock.passphrase);
   copyIndex(programs, 'restored');
   // This checks the copied index.

@@ -16,7 +16,7 @@ import type { Commitment } from '../../../core/dataset/table/commitment.ts';
 import { TAG_ROOT } from '../../../core/dataset/table/constants.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { periodId } from '../../../core/services/member/home/period-names.ts';
 import { periodDocument } from '../../../core/services/member/selling/feeds/records.ts';
 import { datasetDocument, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
@@ -54,7 +54,7 @@ export interface Period {
 const poseidon = await loadPoseidon();
 const keccak256 = await loadKeccak256();
 
-export async function templatesOf(owner: Participant, all: readonly RealOffer[]): Promise<Template[]> {
+export async function templatesOf(owner: OpenHome, all: readonly RealOffer[]): Promise<Template[]> {
   const tables = await owner.tables;
   const templates: Template[] = [];
   for (const [datasetId, offers] of Map.groupBy(all, (offer) => offer.datasetId)) {
@@ -68,7 +68,7 @@ export async function templatesOf(owner: Participant, all: readonly RealOffer[])
 }
 
 /** Returns the period that lies `count` periods before the template's. */
-export function periodBefore(owner: Participant, template: Template, count: number, isDeleted: boolean): Period {
+export function periodBefore(owner: OpenHome, template: Template, count: number, isDeleted: boolean): Period {
   const { engine, parameters, network, random } = owner;
   const { dataset, delivery, commitment } = template;
   const period = delivery.period - count;

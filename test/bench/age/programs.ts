@@ -71,11 +71,11 @@ export class Programs {
   }
 
   /** Starts a command in a home. All its output also goes to HOME.log. */
-  start(home: string, words: readonly string[], input = '') {
+  start(home: string, args: readonly string[], input = '') {
     const { signal } = this.#timeout;
     signal.throwIfAborted();
     const main = join(this.checkout, 'build/cli/main.js');
-    const child = spawn(process.execPath, [main, ...words], { env: { ...this.#environment, VOUCHSAFE_HOME: this.at(home) } });
+    const child = spawn(process.execPath, [main, ...args], { env: { ...this.#environment, VOUCHSAFE_HOME: this.at(home) } });
     child.stdin.end(input || undefined);
     const text = { stdout: '', stderr: '' };
     for (const stream of ['stdout', 'stderr'] as const)
@@ -86,7 +86,7 @@ export class Programs {
     const closed = once(child, 'close');
     const pid = child.pid as number;
     const isRunning = () => child.exitCode === null && child.signalCode === null;
-    const failure = () => signal.reason ?? `${words.join(' ')} ended in ${home}: ${text.stderr.slice(-1000)}${text.stdout.slice(-1000)}`;
+    const failure = () => signal.reason ?? `${args.join(' ')} ended in ${home}: ${text.stderr.slice(-1000)}${text.stdout.slice(-1000)}`;
     const usage = () => {
       const { seconds, megabytes } = usageOf({ pid });
       return { seconds, megabytes: megabytes.reduce((sum, each) => sum + each) };
@@ -144,8 +144,8 @@ export class Programs {
   }
 
   /** Runs a command, and returns its JSON. */
-  async run(home: string, ...words: string[]) {
-    return JSON.parse(await this.start(home, [...words, '--json']).output());
+  async run(home: string, ...args: string[]) {
+    return JSON.parse(await this.start(home, [...args, '--json']).output());
   }
 
   async stop(): Promise<void> {

@@ -66,8 +66,8 @@ export async function timed<Result>({ note }: Scene, what: string, work: () => P
 
 /** Saves a backup, and notes its cost and size. */
 export async function backUp({ programs, note }: Scene, home: string, what: string): Promise<void> {
-  const words = ['backup', 'save', programs.at(`${home}.backup`), '--backup-passphrase-file', programs.at('passphrase'), '--json'];
-  const command = programs.start(home, words);
+  const args = ['backup', 'save', programs.at(`${home}.backup`), '--backup-passphrase-file', programs.at('passphrase'), '--json'];
+  const command = programs.start(home, args);
   note(what, (await command.cost()).seconds, 's');
   note(what, JSON.parse(await command.output()).bytes / 1e6, 'MB');
 }

@@ -11,9 +11,9 @@ import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
 import { mapConcurrently } from '../../../core/base/task-queue.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
-import type { TableRoom } from '../../../core/dataset/import/rows/filled-table.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { TableDestination } from '../../../core/dataset/import/rows/filled-table.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { boughtDocument } from '../../../core/sharing/trade/purchase-workflow.ts';
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
@@ -21,23 +21,23 @@ import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 const ROWS = 3600;
 
 /** The app must be locked. */
-export async function openDelegate(userData: string, profile: string, passphrase: string): Promise<Participant> {
+export async function openDelegate(userData: string, profile: string, passphrase: string): Promise<OpenHome> {
   const { sealed } = JSON.parse(readFileSync(join(userData, 'installation.json'), 'utf8')).state.keychain;
   const { key } = (await openDocument(systemSealing, 'sealing-key', { passphrase }, Buffer.from(sealed, 'base64'))) as { key: Hex };
-  return openParticipant({ home: delegateHome(join(userData, 'profiles', profile)), lock: { key: delegateKey(fromHex(key), profile) } });
+  return unlockMemberHome({ home: delegateHome(join(userData, 'profiles', profile)), lock: { key: delegateKey(fromHex(key), profile) } });
 }
 
 /** Fills the hours from `first` to just before `end`. */
-export async function addDeliveries({ index, documents, folders }: Participant, first: number, end: number): Promise<void> {
+export async function addDeliveries({ index, documents, folders }: OpenHome, first: number, end: number): Promise<void> {
   const [offer] = (await index.offers({ states: ['paid'] })).items;
   const work = offer && (await documents.load(boughtDocument(String(offer.offerId))));
   assert(offer && work?.state === 'ended', 'one period must have been bought');
   const { columns } = await readTableDocument(folders.receivedFiles(work.offerId));
   const described = JSON.parse(offer.words);
-  const periods = Array.from({ length: end - first }, (_, place) => first + place);
+  const periods = Array.from({ length: end - first }, (_, index) => first + index);
   const offers = await mapConcurrently(periods, 32, async (period) => {
     const offerId = String(BigInt(toHex(randomBytes(32))));
-    const fill = async ({ put }: TableRoom) => {
+    const fill = async ({ put }: TableDestination) => {
       put(columns.map((_, position) => cellsOf(period, position)));
       return { columns, rows: ROWS };
     };

@@ -4,11 +4,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { runPurchase, signingGuard } from '../../../core/services/member/buying/orders/automatic-purchase.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { readListing } from '../../../core/services/member/market/catalogue/read-listings.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { reachRunning } from '../../../core/services/member/program/run/client.ts';
-import type { Call, Member } from '../../../core/services/member/work/member.ts';
+import type { Call, MemberContext } from '../../../core/services/member/work/member.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { readInvitation } from '../../../core/sharing/listings/invitation.ts';
@@ -25,7 +25,7 @@ const COIN = 10n ** 18n;
 const PRICE = String(COIN / 100n);
 /** Only a later reading closes a period. */
 export const closingRules = { graceSeconds: 1, waitSeconds: 30 * 86_400 };
-export const range = (first: number, end: number) => Array.from({ length: end - first }, (_, place) => first + place);
+export const range = (first: number, end: number) => Array.from({ length: end - first }, (_, index) => first + index);
 
 /** The machines of each buyer. */
 export const fleets = { one: [0], ten: range(1, 11), all: range(0, MACHINES) };
@@ -62,8 +62,8 @@ export async function withHome<Result>(
   name: string,
   work: (program: MemberProgram) => Promise<Result>,
 ): Promise<Result> {
-  const participant = await openParticipant({ home: programs.at(name), lock });
-  const program = await openProgram(participant, { notify: () => undefined, log: console.error, translate: english });
+  const openHome = await unlockMemberHome({ home: programs.at(name), lock });
+  const program = await openProgram(openHome, { notify: () => undefined, log: console.error, translate: english });
   return work(program).finally(program.close);
 }
 
@@ -121,34 +121,34 @@ export async function offerHour(programs: Programs, closing: number): Promise<vo
   }
 }
 
-export async function openOffers({ participant: { index, keysOf } }: Member, owners?: Hex[]): Promise<string[]> {
+export async function openOffers({ openHome: { index, keysOf } }: MemberContext, owners?: Hex[]): Promise<string[]> {
   const { items } = await index.offers({ buyers: [keysOf(0).account.address], owners, states: ['open'] });
   return items.map(({ offerId }) => String(offerId));
 }
 
 /** An owner makes only one offer to a buyer who has never paid. So the first of several is bought here. */
-async function awaitOffers(member: Member, seller: Program, link: string, count: number): Promise<void> {
-  const { participant, closing: signal } = member;
-  const { owner } = await readListing(participant, link);
+async function awaitOffers(member: MemberContext, seller: Program, link: string, count: number): Promise<void> {
+  const { openHome, closing: signal } = member;
+  const { owner } = await readListing(openHome, link);
   const untilOpen = (least: number) => seller.until(async () => (await openOffers(member, [owner])).length >= least, 2000);
   await untilOpen(1);
   if (count === 1) return;
   const [offerId = ''] = await openOffers(member, [owner]);
-  const rule = signingGuard(member, participant.keysOf(0).account.address, signal, async () => null);
+  const rule = signingGuard(member, openHome.keysOf(0).account.address, signal, async () => null);
   await runPurchase(member, offerId, { signal, onProgress: () => undefined }, rule);
   await untilOpen(count - 1);
 }
 
 export async function admit(programs: Programs, name: string, roles: number): Promise<void> {
   const networkFile = readFileSync(programs.at('network', 'network.json'), 'utf8');
-  const { participant } = await createParticipant({ home: programs.at(name), lock, networkFile });
-  const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
-  const operator = await openNetworkOperator(programs.at('network'), participant.network, lock);
+  const { openHome } = await createMemberHome({ home: programs.at(name), lock, networkFile });
+  const { applicationId } = await openHome.membership.apply({ name, contact: name, roles });
+  const operator = await openNetworkOperator(programs.at('network'), openHome.network, lock);
   await operator.decide(applicationId, 'approve', '');
-  await operator.fund(participant.keysOf(0).account.address, 100n * COIN);
+  await operator.fund(openHome.keysOf(0).account.address, 100n * COIN);
   await operator.close();
-  await participant.membership.enrol(1);
-  await participant.close();
+  await openHome.membership.enrol(1);
+  await openHome.close();
 }
 
 export function columnsOf(machine: number) {

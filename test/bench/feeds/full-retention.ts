@@ -39,7 +39,7 @@ export async function fillRetention(net: TradeNetwork, first: number, end: numbe
   for (const [listing, requests] of Map.groupBy((await index.requests({})).items, ({ words }) => orderIn(words)?.listing)) {
     assert(listing !== undefined);
     const documents = await new PeriodDocuments(owner, listing).open();
-    const periods = Array.from({ length: end - first }, (_, place) => ({ period: first + place, datasetId: randomId() }));
+    const periods = Array.from({ length: end - first }, (_, index) => ({ period: first + index, datasetId: randomId() }));
     for (const { period, datasetId } of periods) {
       const copy = { ...closed, period, datasetId, closedAtMs: (period + 1) * HOUR_MS, cursor: 0 };
       await (period === first ? documents.save(copy) : write(periodDocument(periodId(listing, period, datasetId)), copy));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { english } from '../../../core/base/sentence.ts';
 import type { FeedChoice } from '../../../core/operations/feeds.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { type RunningHome, reachRunning } from '../../../core/services/member/program/run/client.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
@@ -17,7 +17,7 @@ import { usageOf } from './usage.ts';
 export const SERIES = ['temperature', 'pressure', 'flow', 'power'];
 const COIN = 10n ** 18n;
 export const log = (line: unknown) => void process.stderr.write(`${line}\n`);
-const programOf = (participant: Participant) => openProgram(participant, { notify: () => undefined, log, translate: english });
+const programOf = (openHome: OpenHome) => openProgram(openHome, { notify: () => undefined, log, translate: english });
 
 type Caller = Pick<RunningHome, 'call'>;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { begin, serve } from '../../kit/commands/command-line.ts';
-import { admit, type Member, typist } from '../../kit/commands/typing-member.ts';
+import { admit, type CliMember, jsonCli } from '../../kit/commands/typing-member.ts';
 import { HOUR_MS, hourOfLines } from '../../kit/feeds/feed-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
@@ -22,7 +22,7 @@ export async function manySources(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-sources-'));
   const network = join(folder, 'net');
   try {
-    await typist(lock)('network', 'create', '--home', network, '--first-port', '0');
+    await jsonCli(lock)('network', 'create', '--home', network, '--first-port', '0');
     const services = await serve(['network', 'start', '--home', network], SERVICES, lock);
     await measureKinds(network).finally(() => services.stop());
   } finally {
@@ -32,16 +32,16 @@ export async function manySources(): Promise<void> {
 
 async function measureKinds(network: string): Promise<void> {
   const lastHourMs = (Math.floor(Date.now() / HOUR_MS) - 1) * HOUR_MS;
-  const writeApi = await measure(network, 50, 'with the write API', async ({ types }, name) => {
+  const writeApi = await measure(network, 50, 'with the write API', async ({ cli }, name) => {
     const port = await freePortsInARow(1);
-    const { token } = await types('source', 'add', name, `influx://127.0.0.1:${port}`);
+    const { token } = await cli('source', 'add', name, `influx://127.0.0.1:${port}`);
     await sendLines({ port, token }, hourOfLines(lastHourMs, 1));
   });
   const server = await startOpcuaServer();
   try {
     const { id } = server.add('Press/Heat', { value: 0 });
-    const opcua = await measure(network, 8, 'for OPC UA', ({ types }, name) =>
-      types('source', 'add', name, server.address, '--fingerprint', server.fingerprint, '--pick', id, '--no-test'),
+    const opcua = await measure(network, 8, 'for OPC UA', ({ cli }, name) =>
+      cli('source', 'add', name, server.address, '--fingerprint', server.fingerprint, '--pick', id, '--no-test'),
     );
     figure('Memory of each source at rest', `${writeApi} MB with the write API; ${opcua} MB with OPC UA`);
   } finally {
@@ -54,14 +54,14 @@ async function measure(
   network: string,
   count: number,
   kind: string,
-  add: (owner: Member, name: string) => Promise<unknown>,
+  add: (owner: CliMember, name: string) => Promise<unknown>,
 ): Promise<number> {
   const owner = await admit(network, lock, `owner-${count}`, lock);
   const program = begin(['run', '--home', owner.home], lock);
   try {
     await program.says('ready: ');
     for (let machine = 0; machine < count; machine++) await add(owner, `m${machine}`);
-    while ((await owner.types('source', 'list')).some(({ readings }: { readings: number }) => readings === 0)) await delay(1000);
+    while ((await owner.cli('source', 'list')).some(({ readings }: { readings: number }) => readings === 0)) await delay(1000);
     await delay(REST_MS);
     const children = usageOf(program).megabytes.slice(1);
     const megabytes = children.reduce((sum, each) => sum + each);

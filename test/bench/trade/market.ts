@@ -30,12 +30,12 @@ export async function startMarket(folder: string) {
     /** Adds a member. The home has the real passphrase hash, so each command pays for unlocking. */
     async admit() {
       const home = join(folder, `member-${++members}`);
-      const types = (...words: string[]) => responseOf([...words, '--home', home]);
-      const { applicationId } = await types('join', '--network', join(network, 'network.json'), '--name', 'Ada');
+      const cli = (...args: string[]) => responseOf([...args, '--home', home]);
+      const { applicationId } = await cli('join', '--network', join(network, 'network.json'), '--name', 'Ada');
       await responseOf(['pkg', 'approve', applicationId, '--network-home', network]);
-      const { pseudonyms } = await types('identity', 'enrol', '--count', '1');
+      const { pseudonyms } = await cli('identity', 'enrol', '--count', '1');
       await responseOf(['network', 'fund', pseudonyms[0].address, '20', '--home', network]);
-      return { home, types };
+      return { home, cli };
     },
     async stop(): Promise<void> {
       await Promise.all(running.map(stopService));
@@ -44,8 +44,8 @@ export async function startMarket(folder: string) {
   };
 }
 
-async function responseOf(words: readonly string[]) {
-  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, checkout: projectRoot });
-  assert.equal(code, 0, `${words.join(' ')}: ${errors}`);
+async function responseOf(args: readonly string[]) {
+  const { code, output, errors } = await vouchsafe([...args, '--json'], { passphrase, msMax: 3_600_000, checkout: projectRoot });
+  assert.equal(code, 0, `${args.join(' ')}: ${errors}`);
   return JSON.parse(output);
 }

@@ -54,8 +54,8 @@ export function descendants(id: string): string[] {
 
 /** Returns the first words of a command, or the name of a script. */
 function nameOf(id: string): string {
-  const [, script = '', ...words] = procFile(`${id}/cmdline`).split('\0');
-  return /main\.[jt]s$/.test(script) ? (/^[a-z]+( [a-z]+)?/.exec(words.join(' '))?.[0] ?? '') : (script.split('/').at(-1) ?? '');
+  const [, script = '', ...args] = procFile(`${id}/cmdline`).split('\0');
+  return /main\.[jt]s$/.test(script) ? (/^[a-z]+( [a-z]+)?/.exec(args.join(' '))?.[0] ?? '') : (script.split('/').at(-1) ?? '');
 }
 
 export function procFile(path: string): string {

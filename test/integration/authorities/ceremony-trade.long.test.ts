@@ -13,7 +13,7 @@ import { advanceBuying, saveBought } from '../../../core/services/member/buying/
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { scheduleNewKeys } from '../../../core/services/member/data/datasets/outdated-proofs.ts';
 import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
@@ -31,15 +31,15 @@ const all = { buy: true, confirm: true };
 const paid = { state: 'ended', outcome: 'paid' };
 
 let net: TradeNetwork;
-let owner: Participant;
-let buyer: Participant;
+let owner: OpenHome;
+let buyer: OpenHome;
 let datasetId: Hex;
 let earlierRequest: Hex;
 
 const at = (name: string) => join(net.folder, name);
 
-async function ceremony(home: string, ...words: string[]) {
-  const { code, output, errors } = await vouchsafe(['ceremony', ...words, '--home', at(home), '--json'], net.lock);
+async function ceremony(home: string, ...args: string[]) {
+  const { code, output, errors } = await vouchsafe(['ceremony', ...args, '--home', at(home), '--json'], net.lock);
   expect(code, errors).toBe(0);
   return JSON.parse(output);
 }
@@ -67,7 +67,7 @@ async function drafted(): Promise<Hex> {
 }
 
 /** Adds a false contributor to the member's network file, and expects `step` to fail. Then removes that entry and runs `step` again. */
-async function onlyWithValidKeys<Result>(member: Participant, step: () => Promise<Result>): Promise<Result> {
+async function onlyWithValidKeys<Result>(member: OpenHome, step: () => Promise<Result>): Promise<Result> {
   const contributors = member.network.markets.at(-1)?.ceremony?.contributors ?? [];
   const coins = () => member.coins(member.keysOf(0).account.address);
   const before = await coins();

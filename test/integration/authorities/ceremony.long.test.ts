@@ -15,7 +15,7 @@ import { checkNewKeys } from '../../../core/services/ceremony/checks.ts';
 import { findCeremony } from '../../../core/services/ceremony/hosts.ts';
 import { servedFiles } from '../../../core/services/ceremony/key-copies.ts';
 import { Workspace } from '../../../core/services/ceremony/workspace.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { ceremonyState, contribute } from '../../../core/services/member/membership/network/ceremony-contribution.ts';
 import { type CeremonyFile, turnSchema } from '../../../core/sharing/ceremony.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
@@ -29,9 +29,9 @@ disableQuickProofs();
 vi.mock('../../../core/adapters/proving/circuit-artifacts.ts', { spy: true });
 
 let net: Awaited<ReturnType<typeof startAuthoritiesNetwork>>;
-let ada: Participant;
-let carl: Participant;
-let dora: Participant;
+let ada: OpenHome;
+let carl: OpenHome;
+let dora: OpenHome;
 let firstKeys: CeremonyFile[];
 const patiently = { timeout: 300_000, interval: 1000 };
 
@@ -47,7 +47,7 @@ function present<Value>(value: Value | null | undefined): Value {
   return value;
 }
 
-async function hostFor(member: Participant, pseudonym = 0) {
+async function hostFor(member: OpenHome, pseudonym = 0) {
   return present(await findCeremony(member.network, pseudonymSigner(member.keysOf(pseudonym))));
 }
 
@@ -71,7 +71,7 @@ function flipMiddleByte(path: string): void {
   writeFileSync(path, bytes);
 }
 
-async function renewed(member: Participant, name: string): Promise<Participant> {
+async function renewed(member: OpenHome, name: string): Promise<OpenHome> {
   await expect.poll(() => member.renewNetwork(true), patiently).toBe(true);
   await member.close();
   return net.reopen(name);

@@ -20,7 +20,7 @@ let host: ReturnType<typeof begin>;
 let member: string;
 
 const contribute = () => ['ceremony', 'contribute', '--home', join(net.folder, member), '--name', member];
-const ceremony = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).types('ceremony', ...args);
+const ceremony = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).cli('ceremony', ...args);
 const contributors = async () => (await idleCeremony()).contributors.map(({ name }) => name);
 
 function idleCeremony() {

@@ -45,9 +45,9 @@ test('founds a network although the command is killed twice', async () => {
     await start(name);
   }
   const line = `network create --company Alder --host localhost --first-port 0 --founders ${addresses.join()}`;
-  const killAt = async (words: string) => {
+  const killAt = async (text: string) => {
     const command = begin([...line.split(' '), '--home', at('Alder')], run);
-    await command.says(words);
+    await command.says(text);
     await command.end('SIGKILL');
   };
   await killAt('Waiting for the approval of Birch, Cedar');

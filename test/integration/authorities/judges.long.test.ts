@@ -145,7 +145,7 @@ test('a buyer gets the data despite one lying and one stopped authority, and the
   await tamper(liar, async (documents) => void (await new Shares(documents, engine).add(changes, shares, engine.g2)));
   for (const service of [stopped.pkg, ...net.services.proxies.slice(1)]) await net.stop(service);
   await net.buyer.close();
-  const run = (...words: string[]) => vouchsafe([...words, '--home', home], net.lock);
+  const run = (...args: string[]) => vouchsafe([...args, '--home', home], net.lock);
   const { output, errors } = await run('purchase', 'accept', String(offerId));
   expect(output).toContain('Received and checked');
   expect(errors).toContain(`${liar.name} sent a false part`);

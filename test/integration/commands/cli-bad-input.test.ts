@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { readNetworkFile } from '../../../core/sharing/network-file.ts';
 import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
@@ -75,17 +75,17 @@ describe('the command line', () => {
   });
   afterEach(() => rmSync(homes, { recursive: true, force: true }));
 
-  const run = (words: string, secret = passphrase) => vouchsafe(words.split(' '), { passphrase: secret });
-  async function succeeds(words: string): Promise<string> {
-    const { code, output, errors } = await run(words);
-    expect(errors, words).toBe('');
-    expect(code, words).toBe(0);
+  const run = (command: string, secret = passphrase) => vouchsafe(command.split(' '), { passphrase: secret });
+  async function succeeds(command: string): Promise<string> {
+    const { code, output, errors } = await run(command);
+    expect(errors, command).toBe('');
+    expect(code, command).toBe(0);
     return output;
   }
-  async function isRefused(words: string, error: string, secret = passphrase): Promise<string> {
-    const { code, errors } = await run(words, secret);
-    expect(errors, words).toContain(`\n${error}\n`);
-    expect(code, words).toBe(1);
+  async function isRefused(command: string, error: string, secret = passphrase): Promise<string> {
+    const { code, errors } = await run(command, secret);
+    expect(errors, command).toContain(`\n${error}\n`);
+    expect(code, command).toBe(1);
     return errors;
   }
   const home = () => join(homes, 'home');
@@ -123,9 +123,9 @@ describe('the command line', () => {
   });
 
   test('accepts a recovery phrase on numbered lines, and suggests the restore command', async () => {
-    const words = (await succeeds(`identity phrase --home ${person()}`)).trim().split(' ');
+    const args = (await succeeds(`identity phrase --home ${person()}`)).trim().split(' ');
     const lines = [0, 6, 12, 18].map((start) =>
-      words
+      args
         .slice(start, start + 6)
         .map((word, at) => `${start + at + 1}. ${word}`)
         .join(' '),
@@ -174,8 +174,8 @@ describe('the command line', () => {
 
   test('does not send a transaction that the contract would reject, and reports the reason', async () => {
     expect(await succeeds(`identity withdraw --to ${address} --home ${home()}`)).toContain('There are no coins to withdraw');
-    const participant = await openParticipant({ home: home(), lock: { passphrase } });
-    const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
+    const openHome = await unlockMemberHome({ home: home(), lock: { passphrase } });
+    const withdrawal = openHome.withdraw(openHome.keysOf(0).account, address).finally(() => openHome.close());
     await expect(withdrawal).rejects.toThrow('The contract would refuse withdraw: NothingToWithdraw');
     expect(await succeeds(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
   });

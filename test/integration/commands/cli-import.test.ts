@@ -13,7 +13,7 @@ import { readTableDocument } from '../../../core/adapters/datasets/table-folder.
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { RequestOf } from '../../../core/operations/table.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
@@ -26,8 +26,8 @@ const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
 let folder: string;
 let home: string;
 
-async function does(...words: string[]): Promise<string> {
-  const { code, output, errors } = await vouchsafe([...words, '--home', home], { passphrase });
+async function does(...args: string[]): Promise<string> {
+  const { code, output, errors } = await vouchsafe([...args, '--home', home], { passphrase });
   expect(errors).toMatch(/^(?:Buyers of this dataset also get the original file.*\n(?: {2}.*\n)+To prevent that.*\n)?$/);
   expect(code).toBe(0);
   return output;
@@ -39,8 +39,8 @@ function file(name: string, content: string): string {
 }
 
 /** Imports `content` from the standard input of a real process, and returns the output. */
-function importPiped(content: string, ...words: string[]): Promise<string> {
-  const child = spawn(process.execPath, [main, 'dataset', 'import', '-', ...words, '--home', 'person'], {
+function importPiped(content: string, ...args: string[]): Promise<string> {
+  const child = spawn(process.execPath, [main, 'dataset', 'import', '-', ...args, '--home', 'person'], {
     env: { ...env, VOUCHSAFE_PASSPHRASE_FILE: file('passphrase', passphrase) },
     cwd: folder,
   });
@@ -176,8 +176,8 @@ test('`vouchsafe run` imports the files of the watched folder, and the standard 
 });
 
 test('lists datasets page by page, and reads the files of only that page', async () => {
-  const participant = await openParticipant({ home, lock: { passphrase } });
-  const { call, close } = await openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
+  const openHome = await unlockMemberHome({ home, lock: { passphrase } });
+  const { call, close } = await openProgram(openHome, { notify: () => undefined, log: () => undefined, translate: english });
   onTestFinished(close);
   const path = file('pumps.csv', 'time,vibration\n2024-01-01,1\n');
   for (const name of ['One', 'Two', 'Three']) await call('dataset.import', { path, name, columns: null, pseudonymIndex: 0 });
@@ -186,7 +186,7 @@ test('lists datasets page by page, and reads the files of only that page', async
     return [items.map(({ name }) => name), total];
   };
   expect(await names({ search: 'PUMPS vibr', offset: 1, limit: 1 })).toEqual([['Two'], 3]);
-  const read = vi.spyOn(await participant.tables, 'document');
+  const read = vi.spyOn(await openHome.tables, 'document');
   expect(await names({ search: 'pumps', limit: 2 })).toEqual([['Three', 'Two'], 3]);
   const { total } = await call('dataset.list', { limit: 0 });
   expect(read).toHaveBeenCalledTimes(2);

@@ -24,17 +24,17 @@ let folder: string;
 let home: string;
 let csv: string;
 
-async function run(words: readonly string[], options: Run = { passphrase }) {
-  return vouchsafe(words, options);
+async function run(args: readonly string[], options: Run = { passphrase }) {
+  return vouchsafe(args, options);
 }
-async function does(words: readonly string[]): Promise<string> {
-  const { code, output, errors } = await run(words);
+async function does(args: readonly string[]): Promise<string> {
+  const { code, output, errors } = await run(args);
   expect(errors).toBe('');
   expect(code).toBe(0);
   return output;
 }
-async function isRefused(words: readonly string[], error: string): Promise<string> {
-  const { code, errors } = await run(words);
+async function isRefused(args: readonly string[], error: string): Promise<string> {
+  const { code, errors } = await run(args);
   expect(errors).toContain(`\n${error}\n`);
   expect(code).toBe(1);
   return errors;
@@ -177,9 +177,9 @@ describe('joining', () => {
 });
 
 describe('a backup', () => {
-  const secrets = (words: readonly string[], second = 'the passphrase of the backup') =>
+  const secrets = (args: readonly string[], second = 'the passphrase of the backup') =>
     // One file descriptor supplies the home's passphrase and the backup's passphrase, one per line.
-    vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
+    vouchsafe([...args, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
   test('overwrites an earlier backup of the same home, but never overwrites any other file', async () => {
     const file = join(home, '..', 'my.vouchsafe-backup');

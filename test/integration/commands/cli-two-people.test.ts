@@ -32,26 +32,26 @@ describe('two people with two homes', () => {
 
   /** Simulates a person's computer, with its own cache and passphrase. An environment variable names the cache, so people take turns. */
   function person(name: string, passphrase: string) {
-    const run = (words: string, phrase?: string) => {
+    const run = (command: string, phrase?: string) => {
       vi.stubEnv('XDG_CACHE_HOME', at(`${name}-cache`));
-      const execute = IN_OWN_PROCESS.test(words) ? vouchsafeProcess : vouchsafe;
+      const execute = IN_OWN_PROCESS.test(command) ? vouchsafeProcess : vouchsafe;
       const secrets = phrase === undefined ? { passphrase } : { passphrase, phrase };
-      return execute([...words.split(' '), '--home', at(name)], secrets).finally(() => vi.unstubAllEnvs());
+      return execute([...command.split(' '), '--home', at(name)], secrets).finally(() => vi.unstubAllEnvs());
     };
     return {
       run,
       /** Runs a command that must succeed, and returns its standard output. */
-      async does(words: string, warnings = /^$/): Promise<string> {
-        const { code, output, errors } = await run(words);
-        expect(errors, words).toMatch(warnings);
-        expect(code, words).toBe(0);
+      async does(command: string, warnings = /^$/): Promise<string> {
+        const { code, output, errors } = await run(command);
+        expect(errors, command).toMatch(warnings);
+        expect(code, command).toBe(0);
         return output;
       },
       /** Runs a command that must be refused with the error code `error`. */
-      async isRefused(words: string, error: string): Promise<string> {
-        const { code, errors } = await run(words);
-        expect(errors, words).toContain(`\n${error}\n`);
-        expect(code, words).toBe(1);
+      async isRefused(command: string, error: string): Promise<string> {
+        const { code, errors } = await run(command);
+        expect(errors, command).toContain(`\n${error}\n`);
+        expect(code, command).toBe(1);
         return errors;
       },
     };
@@ -59,9 +59,9 @@ describe('two people with two homes', () => {
 
   test('trade a file on the command line despite corrupt data on two proxies and a restart', async () => {
     const operator = { passphrase: 'the operator of the network' };
-    const network = async (words: string): Promise<string> => {
-      const { code, output, errors } = await vouchsafe(words.split(' '), operator);
-      expect(code, `${words}: ${errors}`).toBe(0);
+    const network = async (command: string): Promise<string> => {
+      const { code, output, errors } = await vouchsafe(command.split(' '), operator);
+      expect(code, `${command}: ${errors}`).toBe(0);
       return output;
     };
     const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
@@ -181,9 +181,9 @@ describe('two people with two homes', () => {
     expect(await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
 
     // The recovery phrase alone restores the pseudonym on another computer. Enrolling the pseudonym again changes nothing.
-    const words = (await ada.does('identity phrase')).trim();
+    const command = (await ada.does('identity phrase')).trim();
     const again = person('ada-again', 'another passphrase of Ada');
-    expect((await again.run(`join ${file} --name Ada --roles owner`, words)).output).toContain('is approved');
+    expect((await again.run(`join ${file} --name Ada --roles owner`, command)).output).toContain('is approved');
     expect(await again.does('identity enrol --count 1')).toContain(addresses[0] as string);
     await decide('revoke', 'Carl', 'revoked');
   });

@@ -35,8 +35,8 @@ function newUser(nodeFolder: string) {
     npm_config_prefix: prefix,
     npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
   };
-  const shell = async (line: string, ...words: string[]) =>
-    (await promisify(execFile)('sh', ['-c', line, 'sh', ...words], { cwd, env })).stdout;
+  const shell = async (line: string, ...args: string[]) =>
+    (await promisify(execFile)('sh', ['-c', line, 'sh', ...args], { cwd, env })).stdout;
   return { cwd, shell };
 }
 

@@ -21,9 +21,9 @@ const samples = `create table samples as
 test('history from a database goes on sale, from its first day and without its bad values', async () => {
   const net = await startTradeNetwork();
   onTestFinished(() => net.end());
-  for (const participant of [net.owner, net.buyer]) {
-    await participant.close();
-    const service = await serve(['run', '--home', participant.home], 1, net.lock);
+  for (const openHome of [net.owner, net.buyer]) {
+    await openHome.close();
+    const service = await serve(['run', '--home', openHome.home], 1, net.lock);
     onTestFinished(async () => void (await service.stop()));
   }
   const cwd = net.folder;
@@ -38,11 +38,11 @@ test('history from a database goes on sale, from its first day and without its b
 
   const owner = memberAt(net.owner.home, net.lock);
   const buyer = memberAt(net.buyer.home, net.lock);
-  const { link } = await owner.types('feed', 'show', 'Oven');
+  const { link } = await owner.cli('feed', 'show', 'Oven');
   const file = join(cwd, 'oven.csv');
   const limits = ['--budget', '1', '--from', '2024-01-01T00:00Z', '--until', '2024-01-02T00:00Z'];
-  await buyer.types('subscription', 'add', link, ...limits, '--into', file);
-  await expect.poll(() => owner.types('feed', 'show', 'Oven'), patiently).toMatchObject({ earned: '1' });
+  await buyer.cli('subscription', 'add', link, ...limits, '--into', file);
+  await expect.poll(() => owner.cli('feed', 'show', 'Oven'), patiently).toMatchObject({ earned: '1' });
   const values = () => Array.from(readFileSync(file, 'utf8').matchAll(/^2024-01-01[^,]*,([\d.]+)/gm), ([, value]) => value);
   await expect.poll(values, patiently).toEqual(['70.5', '72.5', '73.5']);
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { serve } from '../../kit/commands/command-line.ts';
-import { draft, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { nodeFolder } from '../../kit/runner/runtime.ts';
@@ -22,7 +22,7 @@ test('a network sells a feed, is backed up and restored with its members, and th
   const folder = mkdtempSync(join(tmpdir(), 'newest-node-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
 
-  const { holds, kept } = await typist({ environment: {} })('demo', '--feed', '--keep', folder);
+  const { holds, kept } = await jsonCli({ environment: {} })('demo', '--feed', '--keep', folder);
   expect(holds).toBe(true);
   const run = { passphrase: kept.passphrase, environment: {} };
   const network = memberAt(join(folder, 'network'), run);
@@ -31,14 +31,14 @@ test('a network sells a feed, is backed up and restored with its members, and th
 
   const secret = join(folder, 'backup-passphrase');
   writeFileSync(secret, 'the passphrase of the backups');
-  for (const { home, types } of [network, owner, buyer]) {
-    await types('backup', 'save', `${home}.backup`, '--backup-passphrase-file', secret);
+  for (const { home, cli } of [network, owner, buyer]) {
+    await cli('backup', 'save', `${home}.backup`, '--backup-passphrase-file', secret);
     rmSync(home, { recursive: true });
-    await types('backup', 'restore', `${home}.backup`, '--backup-passphrase-file', secret);
+    await cli('backup', 'restore', `${home}.backup`, '--backup-passphrase-file', secret);
   }
 
   const services = await serve(['network', 'start', '--home', network.home], storyServices, run);
   onTestFinished(services.stop);
-  expect(await buyer.types('subscription', 'list')).toMatchObject([{ paid: 3 }]);
+  expect(await buyer.cli('subscription', 'list')).toMatchObject([{ paid: 3 }]);
   await sell(owner, buyer, await draft(owner));
 });

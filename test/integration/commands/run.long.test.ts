@@ -4,32 +4,32 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { changeNodes } from '../../../core/services/operator/changes/chain-node-change.ts';
 import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, memberAt, sell } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
 const patience = { timeout: 180_000, interval: 500 };
 let net: TradeNetwork;
 let run: Run;
-let owner: Member;
-let buyer: Member;
-const running = new Map<Member, ReturnType<typeof begin>>();
+let owner: CliMember;
+let buyer: CliMember;
+const running = new Map<CliMember, ReturnType<typeof begin>>();
 
-async function start(member: Member) {
+async function start(member: CliMember) {
   const environment = { XDG_CACHE_HOME: join(net.folder, 'cache') };
   const service = begin(['run', '--home', member.home, '--json'], { ...run, environment });
   running.set(member, service);
   await service.says('"event":"ready"');
   return service;
 }
-const stop = (member: Member, signal: NodeJS.Signals = 'SIGTERM') => running.get(member)?.end(signal);
-const jobsOf = ({ home }: Member) => readdirSync(home).filter((name) => name.startsWith('job-'));
-const entryOf = async (member: Member, list: string, id: string) =>
-  (await member.types(list, 'list')).find((entry: Record<string, unknown>) => (entry.offerId ?? entry.datasetId) === id);
+const stop = (member: CliMember, signal: NodeJS.Signals = 'SIGTERM') => running.get(member)?.end(signal);
+const jobsOf = ({ home }: CliMember) => readdirSync(home).filter((name) => name.startsWith('job-'));
+const entryOf = async (member: CliMember, list: string, id: string) =>
+  (await member.cli(list, 'list')).find((entry: Record<string, unknown>) => (entry.offerId ?? entry.datasetId) === id);
 
 async function offered(datasetId: string): Promise<string> {
   const request = ['--title', 'Cooling', '--column', 'temperature', '--between', '0', '40', '--price', '1'];
-  const { requestId } = await buyer.types('requirement', 'publish', ...request);
-  return (await owner.types('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
+  const { requestId } = await buyer.cli('requirement', 'publish', ...request);
+  return (await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
 }
 
 beforeAll(async () => {
@@ -53,13 +53,13 @@ test('a whole sale works through `run`, which then ends the offer and leaves no 
 });
 
 test('backups, presets and `identity restore` work too', async () => {
-  await owner.types('dataset', 'import', writeReadings(join(net.folder, 'preset.csv'), 5), '--save-preset', 'hall');
-  await owner.types('dataset', 'preset', 'remove', 'hall');
-  expect(await owner.types('dataset', 'preset', 'list')).toEqual([]);
-  const words = ['backup', 'save', join(net.folder, 'backup'), '--home', owner.home, '--backup-passphrase-fd', '3'];
-  expect(await vouchsafe(words, { passphrase: `${run.passphrase}\nanother passphrase` })).toMatchObject({ code: 0, errors: '' });
-  expect((await buyer.types('identity', 'restore')).missing).toEqual([]);
-  expect(await buyer.types('purchase', 'list')).toHaveLength(1);
+  await owner.cli('dataset', 'import', writeReadings(join(net.folder, 'preset.csv'), 5), '--save-preset', 'hall');
+  await owner.cli('dataset', 'preset', 'remove', 'hall');
+  expect(await owner.cli('dataset', 'preset', 'list')).toEqual([]);
+  const args = ['backup', 'save', join(net.folder, 'backup'), '--home', owner.home, '--backup-passphrase-fd', '3'];
+  expect(await vouchsafe(args, { passphrase: `${run.passphrase}\nanother passphrase` })).toMatchObject({ code: 0, errors: '' });
+  expect((await buyer.cli('identity', 'restore')).missing).toEqual([]);
+  expect(await buyer.cli('purchase', 'list')).toHaveLength(1);
 });
 
 test('`run` follows a newer network file', async () => {
@@ -69,7 +69,7 @@ test('`run` follows a newer network file', async () => {
   });
   await running.get(buyer)?.says('"event":"network-renewed"');
   expect(readFileSync(join(buyer.home, 'network.json'), 'utf8')).toContain(network.chain.rpcUrls[1]);
-  expect(await buyer.types('purchase', 'list')).toHaveLength(1);
+  expect(await buyer.cli('purchase', 'list')).toHaveLength(1);
 });
 
 test('Ctrl C cancels a call, and the next `run` finishes a call that kill -9 has cut off', async () => {
@@ -94,30 +94,30 @@ test('Ctrl C cancels a call, and the next `run` finishes a call that kill -9 has
 test('`run` publishes a watched file, buys only what the user decided, and ends an offer that has no job', async () => {
   const watched = join(net.folder, 'watched');
   mkdirSync(watched);
-  await owner.types('dataset', 'import', join(net.folder, 'preset.csv'), '--save-preset', 'hall');
-  await owner.types('dataset', 'watch', 'start', watched, '--wait', '5');
+  await owner.cli('dataset', 'import', join(net.folder, 'preset.csv'), '--save-preset', 'hall');
+  await owner.cli('dataset', 'watch', 'start', watched, '--wait', '5');
   writeReadings(join(watched, 'hall.csv'), 10);
   await running.get(owner)?.says('"subject":"hall.csv","state":"done"');
-  const [{ datasetId }] = (await owner.types('dataset', 'watch', 'show')).files;
+  const [{ datasetId }] = (await owner.cli('dataset', 'watch', 'show')).files;
   await running.get(owner)?.says(`"subject":"${datasetId}","state":"done"`);
   const wanted = await offered(datasetId);
   const seen = await offered(datasetId);
 
   await Promise.all([stop(owner), stop(buyer)]);
   for (const proxy of net.services.proxies) await net.stop(proxy);
-  for (const words of [
+  for (const args of [
     ['accept', wanted],
     ['accept', seen],
     ['fetch', seen],
   ])
-    expect(await vouchsafe(['purchase', ...words, '--home', buyer.home], run)).toMatchObject({
+    expect(await vouchsafe(['purchase', ...args, '--home', buyer.home], run)).toMatchObject({
       code: 1,
       errors: expect.stringContaining('SERVICE_UNREACHABLE'),
     });
   for (const proxy of net.services.proxies) await net.start(proxy);
   await start(buyer);
   expect(await entryOf(owner, 'offer', wanted)).toMatchObject({ state: 'open' });
-  await buyer.types('purchase', 'accept', wanted);
+  await buyer.cli('purchase', 'accept', wanted);
   await expect.poll(async () => (await entryOf(buyer, 'purchase', wanted)).state, patience).toBe('received');
   await expect.poll(() => jobsOf(buyer), patience).toEqual([`job-purchase-${wanted}.sealed`]);
   expect(await entryOf(owner, 'offer', wanted)).toMatchObject({ state: 'sold' });

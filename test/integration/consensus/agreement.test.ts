@@ -8,7 +8,7 @@ import { sendAndWait } from '../../../core/adapters/chain/ethers-transaction-sen
 import { transactionWithNonce } from '../../../core/adapters/chain/nonce-search.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { RpcError } from '../../../core/ledger/json-rpc.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { verificationOf } from '../../../core/services/network/verification-view.ts';
 import { asOperator } from '../../../core/services/operator/as-operator.ts';
@@ -137,14 +137,14 @@ test('a member joins while the first node refuses everything', async () => {
   const { home, lock } = site.plan;
   nodes[0].lie = refusing;
   await site.start(join(home, 'pkg'));
-  const { participant } = await createParticipant({ home: join(site.folder, 'member'), lock, networkFile: (await networkIn(home)).text });
-  const { applicationId } = await participant.membership.apply({ name: 'Ada', contact: 'Ada', roles: entityRoles.owner });
+  const { openHome } = await createMemberHome({ home: join(site.folder, 'member'), lock, networkFile: (await networkIn(home)).text });
+  const { applicationId } = await openHome.membership.apply({ name: 'Ada', contact: 'Ada', roles: entityRoles.owner });
   await asOperator({ networkHome: home, lock }, async (operator) => {
     await operator.decide(applicationId, 'approve', '');
-    await operator.fund(participant.keysOf(0).account.address, 10n ** 18n);
+    await operator.fund(openHome.keysOf(0).account.address, 10n ** 18n);
   });
-  await participant.membership.enrol(1);
-  await participant.close();
-  expect(await memberAt(participant.home, run).types('status')).toMatchObject({ chain: 'current', verification: 'agreed' });
-  expect(await memberAt(home, run).types('network', 'nodes')).toMatchObject({ agreement: 2 });
+  await openHome.membership.enrol(1);
+  await openHome.close();
+  expect(await memberAt(openHome.home, run).cli('status')).toMatchObject({ chain: 'current', verification: 'agreed' });
+  expect(await memberAt(home, run).cli('network', 'nodes')).toMatchObject({ agreement: 2 });
 });

@@ -7,7 +7,7 @@ import { providerOf } from '../../../core/adapters/chain/connect.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { ruleOnCheckpoint } from '../../../core/services/authority/checkpoint-rule.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { publishCheckpoint } from '../../../core/services/operator/changes/checkpoint-change.ts';
 import { distributeNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
@@ -38,8 +38,8 @@ beforeAll(async () => {
   net = await createCertifiedNetwork({ home, lock, name: 'Network', proxies: 1, threshold: 1 }, (error) => failures.push(error));
   await distributeNetworkFile(home, net.fileWith(undefined));
   pkg = await startPkg();
-  const { participant } = await createParticipant({ home: member.home, lock, networkFile: net.fileWith(undefined) });
-  await participant.close();
+  const { openHome } = await createMemberHome({ home: member.home, lock, networkFile: net.fileWith(undefined) });
+  await openHome.close();
   await net.validator.copyLedger(join(folder, 'backup'));
 });
 beforeEach(() => {
@@ -83,11 +83,11 @@ async function makeBlockAt(rpcUrl: string): Promise<void> {
 
 test('the first checkpoint waits until the validators are updated', async () => {
   net.nodes[1].lie = without('vouchsafe_provenCall');
-  const { steps, ...survey } = await operator.types('network', 'checkpoint');
+  const { steps, ...survey } = await operator.cli('network', 'checkpoint');
   expect(survey).toMatchObject({ state: 'missing', mayPublish: false });
   expect(steps.slice(0, 2)).toMatchObject([{ isDone: false, text: expect.stringContaining(net.nodes[1].url) }, { isDone: true }]);
   await expect(publishCheckpoint(home, lock)).rejects.toMatchObject({ code: 'CHECKPOINT_TOO_EARLY' });
-  expect(await member.types('status')).toMatchObject({ verification: 'partly', liars: [] });
+  expect(await member.cli('status')).toMatchObject({ verification: 'partly', liars: [] });
 });
 
 test("the first checkpoint needs an approval, and the authority's node must prove its state", async () => {
@@ -110,43 +110,43 @@ test('an authority signs the next checkpoint only if its own chain has it, and n
   const { startHeight: height } = await replaceValidator(net.validator.rpcUrl, net.treasury);
   const block = await askerOf(net.validator.rpcUrl)({ method: 'eth_getBlockByNumber', params: ['latest', false] });
   const checkpoint = { height, hash: (block as { hash: string }).hash };
-  expect(await operator.types('network', 'checkpoint')).toMatchObject({ state: 'outdated', mayPublish: true });
+  expect(await operator.cli('network', 'checkpoint')).toMatchObject({ state: 'outdated', mayPublish: true });
   expect(await rulingOn({ checkpoint })).toBe('sign');
   expect(await rulingOn({ checkpoint: { height, hash: repeated('01', 32) } })).toContain('did not begin at');
   expect(await rulingOn({ checkpoint, name: 'Another' })).toContain('may only change');
   expect(await rulingOn({ checkpoint: undefined })).toContain('must update Vouchsafe');
   await publish();
-  expect(await operator.types('network', 'checkpoint')).toMatchObject({ state: 'current', checkpoint });
-  expect(await member.types('status')).toMatchObject({ chain: 'current' });
+  expect(await operator.cli('network', 'checkpoint')).toMatchObject({ state: 'current', checkpoint });
+  expect(await member.cli('status')).toMatchObject({ chain: 'current' });
 });
 
 test('a fork stops a member until its anchor is reset', async () => {
   // The member must forget that the first node has lied, because liars are no witnesses.
-  await member.types('network', 'anchor', '--reset');
+  await member.cli('network', 'anchor', '--reset');
   await net.validator.copyLedger(join(folder, 'branch'));
   const branch = await startCopy('branch');
   for (const url of [branch, net.validator.rpcUrl]) await makeBlockAt(url);
   net.nodes[0].lie = askerOf(branch);
-  await expect.poll(() => member.types('status'), { timeout: 20_000 }).toMatchObject({ verification: 'forked' });
+  await expect.poll(() => member.cli('status'), { timeout: 20_000 }).toMatchObject({ verification: 'forked' });
   net.nodes[0].lie = honest;
-  expect(await member.types('network', 'anchor')).toMatchObject([{ verification: 'forked', conflict: [{}, {}] }]);
-  await member.types('network', 'anchor', '--reset');
-  expect(await member.types('status')).toMatchObject({ chain: 'current', verification: 'verified' });
+  expect(await member.cli('network', 'anchor')).toMatchObject([{ verification: 'forked', conflict: [{}, {}] }]);
+  await member.cli('network', 'anchor', '--reset');
+  expect(await member.cli('status')).toMatchObject({ chain: 'current', verification: 'verified' });
 });
 
 test('a member follows a network that has lost its checkpoint only with --drop-checkpoint', async () => {
   const restored = askerOf(await startCopy('backup'));
   for (const node of net.nodes) node.lie = restored;
-  await member.types('network', 'anchor', '--reset');
-  expect(await member.types('status')).toMatchObject({ chain: 'offline', verification: 'ahead' });
-  await member.types('network', 'anchor', '--reset', '--drop-checkpoint');
-  expect(await member.types('status')).toMatchObject({ chain: 'current', verification: 'verified' });
+  await member.cli('network', 'anchor', '--reset');
+  expect(await member.cli('status')).toMatchObject({ chain: 'offline', verification: 'ahead' });
+  await member.cli('network', 'anchor', '--reset', '--drop-checkpoint');
+  expect(await member.cli('status')).toMatchObject({ chain: 'current', verification: 'verified' });
 });
 
 test("the anchors in a network's folder are reset only while its services are stopped", async () => {
   expect((await vouchsafe(['network', 'anchor', '--reset', '--home', home], run)).code).toBe(1);
   await pkg.stop();
-  const anchors = await operator.types('network', 'anchor', '--reset');
+  const anchors = await operator.cli('network', 'anchor', '--reset');
   pkg = await startPkg();
   expect(anchors).toMatchObject(['operator', 'pkg', 'proxy-1'].map((name) => ({ home: join(home, name), anchor: null })));
 });

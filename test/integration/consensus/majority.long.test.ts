@@ -29,9 +29,13 @@ import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
 import { setOwnNode } from '../../../core/services/authority/own-node.ts';
 import { openOperatorKeys } from '../../../core/services/company/operator-keys.ts';
 import { handOver } from '../../../core/services/founding/hand-over.ts';
-import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../../../core/services/hosting/service-description.ts';
+import {
+  type ListenSettings,
+  readServiceDescription,
+  writeServiceDescription,
+} from '../../../core/services/hosting/service-description.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork, renewNetworkFile } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
@@ -175,13 +179,13 @@ describe('three authorities', { timeout: 300_000 }, () => {
   test('make a payment once two companies have approved, although the third company refuses', async () => {
     const account = repeated('a1', 20);
     await expect(fund(birch, account)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING', data: { missing: 'Alder, Cedar' } });
-    const words = `Pay 1 coin from the treasury to the account ${account}. Your authority has no record of its owner.`;
-    expect(await decide(alder, account, 'refused')).toMatchObject({ words, proposer: 'Birch', signed: ['Birch'], needed: 2 });
+    const command = `Pay 1 coin from the treasury to the account ${account}. Your authority has no record of its owner.`;
+    expect(await decide(alder, account, 'refused')).toMatchObject({ words: command, proposer: 'Birch', signed: ['Birch'], needed: 2 });
     expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
     expect(await provider.getBalance(account)).toBe(0n);
-    const approve = async (...words: string[]) => (await vouchsafe(['authorities', 'approve', ...words, '--home', cedar], lock)).output;
+    const approve = async (...args: string[]) => (await vouchsafe(['authorities', 'approve', ...args, '--home', cedar], lock)).output;
     const list = await approve();
-    expect(list).toContain(`waits for you\n  ${words}\n  Proposed by Birch. It needs 2 approvals`);
+    expect(list).toContain(`waits for you\n  ${command}\n  Proposed by Birch. It needs 2 approvals`);
     const id = /(0x\w+) {2}waits for you/.exec(list)?.[1] as string;
     expect(JSON.parse(await approve(id, '--json'))).toMatchObject({ state: 'done', signed: ['Birch', 'Cedar'] });
     await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
@@ -216,19 +220,19 @@ describe('three authorities', { timeout: 300_000 }, () => {
   });
 
   test('pay starting coins only once if all promise the same amount, and revoke all of a member’s pseudonyms in one proposal', async () => {
-    const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
+    const { openHome } = await createMemberHome({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
-    const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
+    const pseudonyms = [0, 1].map((index) => openHome.keysOf(index).account.address);
     try {
-      await participant.membership.apply({ name: 'Mia', contact: 'mia', roles: entityRoles.owner });
+      await openHome.membership.apply({ name: 'Mia', contact: 'mia', roles: entityRoles.owner });
       for (const home of [alder, birch, cedar])
         await as(home, async (operator) => {
           await operator.startingCoins.promise(await idAt(operator), COIN);
           await operator.decide(await idAt(operator), 'approve', '');
         });
-      await participant.membership.enrol(2);
+      await openHome.membership.enrol(2);
     } finally {
-      await participant.close();
+      await openHome.close();
     }
     await expect.poll(() => provider.getBalance(pseudonyms[0] as Hex), patient).toBe(COIN);
 
@@ -272,20 +276,20 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await fund(alder, deployer);
     for (let round = 0; round < 2; round++) expect(await codeOf(retire())).toBe('AUTHORITIES_WAITING');
     expect(await provider.getTransactionCount(deployer)).toBe(1);
-    const words = `Open a new market, in which a delivery needs 2 of 3 storage nodes. Remove the storage node at ${url}/.`;
-    expect(await decide(cedar, 'new market')).toMatchObject({ words, state: 'done' });
+    const command = `Open a new market, in which a delivery needs 2 of 3 storage nodes. Remove the storage node at ${url}/.`;
+    expect(await decide(cedar, 'new market')).toMatchObject({ words: command, state: 'done' });
     const { network: next, isNew } = await retire();
     expect([isNew, next.proxies.length, await servicesBehind(next)]).toEqual([false, 3, []]);
 
     const config = { home: join(folder, 'late'), lock };
-    const { participant } = await createParticipant({ ...config, networkFile: firstFile });
-    expect(await participant.renewNetwork(true).finally(() => participant.close())).toBe(true);
-    const reopened = await openParticipant(config);
+    const { openHome } = await createMemberHome({ ...config, networkFile: firstFile });
+    expect(await openHome.renewNetwork(true).finally(() => openHome.close())).toBe(true);
+    const reopened = await unlockMemberHome(config);
     await reopened.close();
     expect(reopened.network).toEqual(next);
     const content = JSON.parse((await networkIn(birch)).text).network;
     writeFileSync(join(config.home, 'network.json'), signNetworkFile({ ...content, name: 'Other' }, fromHex(keys.networkKey)));
-    expect(await codeOf(openParticipant(config))).toBe('NETWORK_FILE_OTHER_SIGNER');
+    expect(await codeOf(unlockMemberHome(config))).toBe('NETWORK_FILE_OTHER_SIGNER');
   });
 
   test('refuse a network file that reorders the chain nodes, adds a fake node, or changes more than the nodes', async () => {
@@ -345,7 +349,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
   test("move services and members to another company's chain node after all listed nodes are lost", async () => {
     const url = await startPublicValidator();
     const config = { home: join(folder, 'offline'), lock };
-    await (await createParticipant({ ...config, networkFile: (await renewedNetwork(alder)).text })).participant.close();
+    await (await createMemberHome({ ...config, networkFile: (await renewedNetwork(alder)).text })).openHome.close();
     for (const home of [birch, cedar]) {
       await expect.poll(() => setOwnNode(home, url), patient).toBeUndefined();
       await stop(join(home, 'pkg'));
@@ -365,15 +369,15 @@ describe('three authorities', { timeout: 300_000 }, () => {
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });
 
-    const member = await openParticipant(config);
+    const member = await unlockMemberHome(config);
     expect(await member.renewNetwork(true).finally(() => member.close())).toBe(true);
-    const reopened = await openParticipant(config);
+    const reopened = await unlockMemberHome(config);
     await reopened.checkNetwork().finally(() => reopened.close());
     expect(reopened.network.chain.rpcUrls).toEqual([url]);
   });
 });
 
-async function restartAt(home: string, listen: ServicePlace): Promise<void> {
+async function restartAt(home: string, listen: ListenSettings): Promise<void> {
   await stop(home);
   await writeServiceDescription(home, { ...(await readServiceDescription(home)), listen });
   await start(home);

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { createAuthoritiesReader } from '../../../core/adapters/chain/ethers-authorities.ts';
 import { createAuthorityHome } from '../../../core/services/authority/home.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { surveyAuthorities } from '../../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
@@ -22,7 +22,7 @@ const closely = { ...patiently, interval: 5 };
 const joining = ['Birch', 'Cedar'];
 const processes: ReturnType<typeof begin>[] = [];
 let net: FirstNetwork;
-let owner: Participant;
+let owner: OpenHome;
 let identity: string;
 let split: string[];
 
@@ -116,8 +116,8 @@ test('if the PKG is killed once the split is final, the other companies issue ke
   // The owner's old network file lists only the PKG, which is stopped.
   // So create another home for the owner, with the new network file from a company that has joined.
   const networkFile = (await networkIn(at('Birch'))).text;
-  const { participant } = await createParticipant({ home: at('informed'), lock, networkFile, phrase: owner.phrase });
-  await expectKey(participant).finally(() => participant.close());
+  const { openHome } = await createMemberHome({ home: at('informed'), lock, networkFile, phrase: owner.phrase });
+  await expectKey(openHome).finally(() => openHome.close());
 });
 
 test('survives a kill after the first payment to a new authority', async () => {

@@ -27,8 +27,8 @@ import {
   saveRequestDraft,
 } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable, tableOfDataset } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { listDataset, readCatalogue } from '../../../core/services/member/market/catalogue/entries.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
@@ -49,8 +49,8 @@ const companies = ['Birch', 'Cedar'];
 const plan = { name: 'Alder', add: [] as string[] };
 
 let net: FirstNetwork;
-let owner: Participant;
-let buyer: Participant;
+let owner: OpenHome;
+let buyer: OpenHome;
 let firstFile: string;
 let before: Awaited<ReturnType<typeof beginTrades>>;
 
@@ -77,9 +77,9 @@ beforeAll(async () => {
 afterAll(() => net.end());
 
 async function renewHomes(): Promise<void> {
-  for (const participant of [owner, buyer]) {
-    expect(await participant.renewNetwork(true)).toBe(true);
-    await participant.close();
+  for (const openHome of [owner, buyer]) {
+    expect(await openHome.renewNetwork(true)).toBe(true);
+    await openHome.close();
   }
   owner = await net.open('owner');
   buyer = await net.open('buyer');
@@ -127,7 +127,7 @@ async function expectFirstSale(offerId: string): Promise<void> {
   expect(textOf(`${offerId}.csv`)).toBe(textOf('readings.csv'));
 }
 
-async function expectEnrolment(member: Participant): Promise<void> {
+async function expectEnrolment(member: OpenHome): Promise<void> {
   const { address } = member.keysOf(member.pseudonyms.length).account;
   await net.provider.send('anvil_setBalance', [address, toQuantity(PRICE)]);
   await member.membership.enrol(1);
@@ -242,10 +242,10 @@ test('the buyer sees which of its requests can no longer receive offers', async 
 
 test('an owner with only the recovery phrase and the version 1 network file recovers all data', async () => {
   const config = { home: at('recovered'), lock };
-  await (await createParticipant({ ...config, networkFile: firstFile, phrase: owner.phrase })).participant.close();
-  const { participant, report } = await restoreHome(config);
-  const folder = (await participant.tables).ownFiles(net.contents.datasetId);
-  await participant.close();
+  await (await createMemberHome({ ...config, networkFile: firstFile, phrase: owner.phrase })).openHome.close();
+  const { openHome, report } = await restoreHome(config);
+  const folder = (await openHome.tables).ownFiles(net.contents.datasetId);
+  await openHome.close();
   expect(report.restored.filter(({ kind }) => kind === 'dataset')).toMatchObject(new Array(4).fill({ state: 'ready', known: false }));
   expect(String(await originalIn(folder))).toBe(textOf('readings.csv'));
 });

@@ -121,7 +121,9 @@ result = [table.version(), len(table.file_uris()), len(day), day["oil_in_C"].sum
   });
 });
 
-test('the judge refunds a sale that passes one hour off as another, even after an honest sale of the same dataset', { timeout: LONG_MS }, async () => {
+test('the judge refunds a sale that passes one hour off as another, even after an honest sale of the same dataset', {
+  timeout: LONG_MS,
+}, async () => {
   const net = await startTradeNetwork();
   onTestFinished(() => net.end());
   const { owner, buyer } = net;
@@ -144,8 +146,8 @@ test('the judge refunds a sale that passes one hour off as another, even after a
     const work = await requireSale(owner, offerId);
     if (work.state !== 'proved') throw new Error('the offer must be proved');
     const delivery = deliveryOf(id('11'), period, periodRange({ periodSeconds: 3600, zone: null }, period), columns);
-    const words = JSON.stringify({ ...JSON.parse(work.words), delivery });
-    await owner.documents.save(saleDocument(offerId), { ...work, words });
+    const command = JSON.stringify({ ...JSON.parse(work.words), delivery });
+    await owner.documents.save(saleDocument(offerId), { ...work, words: command });
     await advanceSale(owner, offerId);
     const bought = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: false });
     return { offerId, bought, verdict: await net.withOperator((operator) => operator.judge(BigInt(offerId), true)) };

@@ -6,7 +6,7 @@ import { periodFileName } from '../../../core/adapters/export/growing/shapes.ts'
 import { english } from '../../../core/base/sentence.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { begin, type Service, serve } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { type CliMember, memberAt } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
@@ -20,12 +20,12 @@ const patiently = { timeout: 200_000, interval: 1500 };
 let net: TradeNetwork;
 let selling: Service;
 let run: ReturnType<typeof begin>;
-let buyer: Member;
+let buyer: CliMember;
 let source: InfluxSource;
 let subscriptionId: string;
 let table: string;
 
-const show = () => buyer.types('subscription', 'show', subscriptionId);
+const show = () => buyer.cli('subscription', 'show', subscriptionId);
 const eventOf = (hour: number) => ({ subscriptionId, period: firstHour + hour, start: at(hour), end: at(hour + 1), rows: hour + 1 });
 const inTable = (hour: number) => ({ ...eventOf(hour), into: table, files: [join(table, periodFileName(firstHour + hour))] });
 
@@ -67,23 +67,10 @@ beforeAll(async () => {
   table = join(net.folder, 'press');
   const owner = memberAt(net.owner.home, net.lock);
   const port = await freePortsInARow(1);
-  source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await owner.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100', '--check-on-delivery'];
-  const { link } = await owner.types(
-    'feed',
-    'add',
-    'Press',
-    ...columns,
-    '--period',
-    '1h',
-    '--from',
-    at(0),
-    '--grace',
-    '1s',
-    '--price',
-    '1',
-  );
-  ({ subscriptionId } = await buyer.types('subscription', 'add', link, '--budget', '9', '--from', at(0), '--until', at(100)));
+  const { link } = await owner.cli('feed', 'add', 'Press', ...columns, '--period', '1h', '--from', at(0), '--grace', '1s', '--price', '1');
+  ({ subscriptionId } = await buyer.cli('subscription', 'add', link, '--budget', '9', '--from', at(0), '--until', at(100)));
 });
 afterAll(async () => {
   await run.end('SIGTERM');
@@ -95,7 +82,7 @@ test('the next start sends the event of a delivery that was paid just before the
   await buyWithoutEvent(0);
   await startRun();
   await expect.poll(events, patiently).toMatchObject([{ ...eventOf(0), into: null, files: [] }]);
-  await buyer.types('subscription', 'change', subscriptionId, '--into', table);
+  await buyer.cli('subscription', 'change', subscriptionId, '--into', table);
   await expect.poll(events, patiently).toMatchObject([eventOf(0), inTable(0)]);
 });
 
@@ -120,7 +107,7 @@ test("after a DELETE on the table, the health is 'stopped', and the suggested fi
   await expect.poll(show, patiently).toMatchObject({ health, paid: 3, notInTable: 1 });
   await run.end('SIGKILL');
   await startRun();
-  await expect.poll(() => buyer.types('status'), patiently).toMatchObject({ health: [health] });
+  await expect.poll(() => buyer.cli('status'), patiently).toMatchObject({ health: [health] });
   expect(await readTable(table)).toHaveLength(2);
   expect(events()).toEqual([]);
 

@@ -59,7 +59,7 @@ async function states(count: number): Promise<string[]> {
 }
 
 function records(): Promise<number> {
-  const { index, keysOf } = owner.member.participant;
+  const { index, keysOf } = owner.member.openHome;
   return index.read((tables) => tables.named('DataRecorded', keysOf(0).account.address).length);
 }
 
@@ -80,14 +80,14 @@ afterAll(async () => {
 });
 
 test('the listing shows the deadline, also after a change', async () => {
-  const { types } = memberAt(net.owner.home, net.lock);
+  const { cli } = memberAt(net.owner.home, net.lock);
   const port = await freePortsInARow(1);
-  source = { port, token: (await types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100', '--check-on-delivery'];
   const periods = ['--period', '1h', '--grace', '1s', '--wait', '1min', '--record-within', '1h'];
-  ({ listingId } = await types('feed', 'add', 'Press', ...columns, ...periods, '--price', '1'));
-  expect(await types('feed', 'change', 'Press', '--price', '0.5')).toMatchObject({ recordWithinSeconds: 3600 });
-  expect(await types('catalogue', 'show', listingId)).toMatchObject({ version: 2, recordWithinSeconds: 3600 });
+  ({ listingId } = await cli('feed', 'add', 'Press', ...columns, ...periods, '--price', '1'));
+  expect(await cli('feed', 'change', 'Press', '--price', '0.5')).toMatchObject({ recordWithinSeconds: 3600 });
+  expect(await cli('catalogue', 'show', listingId)).toMatchObject({ version: 2, recordWithinSeconds: 3600 });
 });
 
 test('an outage makes two periods overdue, with one notice, and the third is recorded without a subscriber', async () => {
@@ -128,7 +128,7 @@ test('a buyer who subscribes a week later gets the periods that were recorded in
   await restartAt(7 * 24, 'backup');
   const times = ['--from', new Date(msAt(0)).toISOString(), '--until', new Date(msAt(5)).toISOString()];
   const subscribe = (within: string) =>
-    memberAt(net.buyer.home, net.lock).types('subscription', 'add', listingId, '--budget', '5', ...times, '--record-within', within);
+    memberAt(net.buyer.home, net.lock).cli('subscription', 'add', listingId, '--budget', '5', ...times, '--record-within', within);
   await expect(subscribe('59min')).rejects.toThrow('LISTING_RECORDS_LATER');
   expect(await subscribe('2h')).toMatchObject({ recordWithinSeconds: 3600 });
   buyer = await start('buyer');
@@ -140,7 +140,7 @@ test('a buyer who subscribes a week later gets the periods that were recorded in
 test('the buyer refuses a late record, also one that states an early time', async () => {
   const closed = await new ClosedPeriods(owner.member, listingId).open();
   const clock = { nowMs: () => msAt(1) };
-  const backdating = new Proxy(owner.member.participant, { get: (home, name) => (name === 'clock' ? clock : Reflect.get(home, name)) });
+  const backdating = new Proxy(owner.member.openHome, { get: (home, name) => (name === 'clock' ? clock : Reflect.get(home, name)) });
   const work = await advanceTable(backdating, (await closed.get(firstMs / HOUR_MS))?.datasetId as Hex);
   expect(work).toMatchObject({ state: 'ready', recordedAt: msAt(1) / 1000 });
   await owner.close();

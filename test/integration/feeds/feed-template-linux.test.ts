@@ -20,8 +20,8 @@ let plant: Person;
 /** Runs a command in the plant's home, and types the next answer at each question. It must ask for them all. */
 async function atTerminal(command: readonly string[], answers: readonly string[]) {
   writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
-  const words = [process.execPath, 'build/cli/main.js', ...command, '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
-  const terminal = spawn('script', ['--quiet', '--return', '--command', words.map(shellWord).join(' '), '/dev/null']);
+  const args = [process.execPath, 'build/cli/main.js', ...command, '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
+  const terminal = spawn('script', ['--quiet', '--return', '--command', args.map(shellWord).join(' '), '/dev/null']);
   let screen = '';
   let answered = 0;
   terminal.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -37,7 +37,7 @@ beforeAll(async () => {
   scene = await startShareScene();
   plant = await scene.member('plant');
   const port = await freePortsInARow(1);
-  const { token } = await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
+  const { token } = await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   await plant.start();
   await sendLines({ port, token }, pressLines());
   writeFileSync(scene.at('presses.json'), `\ufeff${templateText(presses)}`, 'utf16le');
@@ -55,9 +55,9 @@ test.each([
   ["cannot be used with option '--period", [...matched, '--yes', '--period', '1d']],
   ['sets the zone', [...matched, '--yes', '--zone', 'Asia/Tokyo']],
   ['add --yes', matched],
-])('a script is refused: %s', async (words, options) => {
-  expect((await plant.run(...add('press'), ...options)).errors).toContain(words);
-  expect(await plant.types('feed', 'list')).toEqual([]);
+])('a script is refused: %s', async (command, options) => {
+  expect((await plant.run(...add('press'), ...options)).errors).toContain(command);
+  expect(await plant.cli('feed', 'list')).toEqual([]);
 });
 
 test('a feed without a template needs a price', async () => {
@@ -66,7 +66,7 @@ test('a feed without a template needs a price', async () => {
 });
 
 test('a script starts an unlisted feed that can keep the deadline', async () => {
-  const feed = await plant.types(...add('press'), ...matched, '--yes');
+  const feed = await plant.cli(...add('press'), ...matched, '--yes');
   expect(feed).toMatchObject({ template: 'presses', admits: 'link', price: '0', promise: presses.promise, waitSeconds: 1140 });
 });
 
@@ -74,20 +74,20 @@ test('after a restart, the link and the invitations both fit the fleet', async (
   await plant.stop();
   const share = (partner: string) => ['share', 'add', 'press', '--with', partner, '--out', scene.at(partner)];
   expect(await plant.tries(...share('maker.vouchsafe-share'))).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
-  await plant.types(...share('maker.vouchsafe-share'), '--public-conditions');
-  await plant.types(...share('lab.vouchsafe-share'));
-  const [{ link }, ...twins] = await plant.types('feed', 'list');
+  await plant.cli(...share('maker.vouchsafe-share'), '--public-conditions');
+  await plant.cli(...share('lab.vouchsafe-share'));
+  const [{ link }, ...twins] = await plant.cli('feed', 'list');
   expect(twins).toMatchObject([{ partnersOnly: true, sealed: true, template: 'presses', warnings: [] }]);
 
   const maker = await scene.member('maker');
-  await maker.types('fleet', 'create', 'presses', '--like', link, '--into', scene.at('table'), '--out', scene.at('again.json'));
-  await maker.types('fleet', 'add', 'presses', link, '--as', 'SN-1');
-  await maker.types('fleet', 'add', 'presses', scene.at('maker.vouchsafe-share'), '--as', 'SN-2');
-  expect((await maker.types('fleet', 'show', 'presses')).machines).toHaveLength(2);
+  await maker.cli('fleet', 'create', 'presses', '--like', link, '--into', scene.at('table'), '--out', scene.at('again.json'));
+  await maker.cli('fleet', 'add', 'presses', link, '--as', 'SN-1');
+  await maker.cli('fleet', 'add', 'presses', scene.at('maker.vouchsafe-share'), '--as', 'SN-2');
+  expect((await maker.cli('fleet', 'show', 'presses')).machines).toHaveLength(2);
 });
 
 test('warns if a change means that the feed does not fit its template', async () => {
-  const { warnings } = await plant.types('feed', 'change', 'press', '--between', 'Temperature=0..200');
+  const { warnings } = await plant.cli('feed', 'change', 'press', '--between', 'Temperature=0..200');
   expect(warnings).toEqual([expect.stringContaining('does not fit the template "presses"')]);
 });
 
@@ -113,19 +113,19 @@ test('at a terminal, an invited customer can correct typing errors, and nothing 
   };
   writeFileSync(scene.at('ovens.json'), templateText(template));
   const maker = await scene.member('inviter');
-  await maker.types('fleet', 'create', 'ovens', '--template', scene.at('ovens.json'), '--into', scene.at('ovens'));
-  const { code, invitations } = await maker.types('fleet', 'invite', 'ovens', 'Plant', '--out', scene.at('out'));
+  await maker.cli('fleet', 'create', 'ovens', '--template', scene.at('ovens.json'), '--into', scene.at('ovens'));
+  const { code, invitations } = await maker.cli('fleet', 'invite', 'ovens', 'Plant', '--out', scene.at('out'));
   await plant.stop();
   await plant.start();
   const port = await freePortsInARow(1);
-  const { token } = await plant.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
+  const { token } = await plant.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
   await sendLines({ port, token }, ['oven1', 'oven2'].map((oven) => `${oven} t=293,fan=7 ${Math.floor(Date.now() / 1000)}`).join('\n'));
   const supply = ['fleet', 'supply', invitations[0].file, '--source', 'hall'];
-  const machines = async () => (await plant.types('fleet', 'supplied', 'list'))[0].machines;
+  const machines = async () => (await plant.cli('fleet', 'supplied', 'list'))[0].machines;
 
   const refused = await atTerminal(supply, ['1234', '']);
   expect(refused).toMatchObject({ code: 1, screen: expect.stringContaining('INVITATION_CODE_DIFFERS') });
-  expect(await plant.types('fleet', 'supplied', 'list')).toEqual([]);
+  expect(await plant.cli('fleet', 'supplied', 'list')).toEqual([]);
 
   const names = ['hall/oven1', 'oven1, oven2'];
   const series = ['oven1.tt', 'oven1.t', '-'];
@@ -140,8 +140,8 @@ test('at a terminal, an invited customer can correct typing errors, and nothing 
   expect(first.code).toBe(1);
   expect(await machines()).toMatchObject([{ name: 'oven1', columns: [{ series: 'oven1.t' }, { series: null }] }]);
 
-  await maker.types('fleet', 'change', 'ovens', '--add-column', 'fan');
-  await maker.types('fleet', 'customers', 'ovens');
+  await maker.cli('fleet', 'change', 'ovens', '--add-column', 'fan');
+  await maker.cli('fleet', 'customers', 'ovens');
   const shown = await maker.run('fleet', 'show', 'ovens');
   expect(shown.output).toContain('Plant/oven1');
   expect(shown.output).not.toMatch(/\b(?:paid|spent|budgets?)\b/);

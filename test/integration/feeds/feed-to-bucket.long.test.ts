@@ -41,23 +41,23 @@ test('each paid period is in the table exactly once, or is reported as missing',
   onTestFinished(() => void relay.close());
   await openRelay();
 
-  const { token } = await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
+  const { token } = await owner.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   const from = ['--from', startOf(0).toISOString()];
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100'];
-  const { link } = await owner.types('feed', 'add', 'Press', ...columns, '--period', '1h', ...from, '--grace', '1s', '--price', '0.5');
+  const { link } = await owner.cli('feed', 'add', 'Press', ...columns, '--period', '1h', ...from, '--grace', '1s', '--price', '0.5');
   const add = ['subscription', 'add', link, '--budget', '1', ...from, '--until', startOf(100).toISOString()];
   const refused = await vouchsafe([...add, '--into', 'postgres://carl:secret@127.0.0.1', '--home', buyer.home], net.lock);
   expect(refused.errors).toContain('DESTINATION_INVALID');
   const withKeys = memberAt(buyer.home, { passphrase: [net.lock.passphrase, ...secrets].join('\n') });
   const place = ['--into', 's3://files/press', '--endpoint', `http://127.0.0.1:${port + 1}`];
-  const { subscriptionId } = await withKeys.types(...add, ...place, '--credentials-fd', '3', '--with-session-token', '--compact');
-  const show = () => buyer.types('subscription', 'show', subscriptionId);
+  const { subscriptionId } = await withKeys.cli(...add, ...place, '--credentials-fd', '3', '--with-session-token', '--compact');
+  const show = () => buyer.cli('subscription', 'show', subscriptionId);
 
   relay.close();
   await sendLines({ port, token }, [0, 1].map((hour) => `press heat=2${hour} ${startOf(hour).getTime() / 1000}`).join('\n'));
   await expect.poll(show, patiently).toMatchObject({ paid: 2, obstacle: { code: 'TABLE_BUCKET_FAILED' } });
   await openRelay();
-  await buyer.types('subscription', 'resume', subscriptionId);
+  await buyer.cli('subscription', 'resume', subscriptionId);
   await expect.poll(show, patiently).toMatchObject({ notInTable: 0, obstacle: null, compact: true });
   const files = readdirSync(buyer.home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const stored = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'));
@@ -69,11 +69,11 @@ test('each paid period is in the table exactly once, or is reported as missing',
   storeKeys({ ...keys, sessionToken: '' });
   expect((await vouchsafe([...toProfile, '--home', buyer.home], net.lock)).errors).toContain('lack their session token');
   storeKeys(keys);
-  expect(await buyer.types(...toProfile)).toMatchObject({ notInTable: 0, bucket: { region: 'us-east-1', awsProfile: 'plant' } });
+  expect(await buyer.cli(...toProfile)).toMatchObject({ notInTable: 0, bucket: { region: 'us-east-1', awsProfile: 'plant' } });
 
   const table = join(net.folder, 'press');
-  const { periods } = await buyer.types('subscription', 'change', subscriptionId, '--into', table);
-  await buyer.types('purchase', 'delete', periods[0].offerId);
+  const { periods } = await buyer.cli('subscription', 'change', subscriptionId, '--into', table);
+  await buyer.cli('purchase', 'delete', periods[0].offerId);
   for (const hour of [0, 1]) rmSync(join(table, periodFileName(firstHour + hour)));
   await expect.poll(() => readTable(table), patiently).toMatchObject([{ cells: { heat: 21 } }]);
   await expect.poll(show, patiently).toMatchObject({ notInTable: 1, warnings: expect.arrayContaining([expect.stringMatching(/lacks 1/)]) });

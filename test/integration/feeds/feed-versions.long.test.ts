@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
 import { saltOf, storeDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { type CliMember, memberAt } from '../../kit/commands/typing-member.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -17,8 +17,8 @@ const at = (hour: number, minute = 0) => new Date(firstMs + hour * HOUR_MS + min
 
 const running = new Map<string, Service>();
 let net: TradeNetwork;
-let owner: Member;
-let buyer: Member;
+let owner: CliMember;
+let buyer: CliMember;
 let source: InfluxSource;
 
 const startOwner = async () => running.set('owner', await serve(['run', '--home', owner.home], 1, net.lock));
@@ -31,7 +31,7 @@ function send(hour: number, heat: number, minutes = 60) {
   const lines = Array.from({ length: minutes }, (_, minute) => `press heat=${heat} ${Date.parse(at(hour, minute)) / 1000}`);
   return sendLines(source, lines.join('\n'));
 }
-const periods = async (name: string) => (await owner.types('feed', 'show', name, '--coverage')).periods.slice(0, 3);
+const periods = async (name: string) => (await owner.cli('feed', 'show', name, '--coverage')).periods.slice(0, 3);
 
 beforeAll(async () => {
   net = await startTradeNetwork();
@@ -48,12 +48,12 @@ test('a subscriber gets only the periods that meet the conditions of the listing
   const table = join(net.folder, 'press.csv');
   await startOwner();
   const port = await freePortsInARow(1);
-  source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await owner.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   await send(0, 60, 40);
   await send(1, 120);
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--grace', '1s', '--price', '0.5'];
   const promise = ['--between', 'heat=0..100', '--coverage', '95', '--max-gap', '5m'];
-  const { link } = await owner.types('feed', 'add', 'Pres', ...columns, ...promise);
+  const { link } = await owner.cli('feed', 'add', 'Pres', ...columns, ...promise);
   await expect
     .poll(() => periods('Pres'), patiently)
     .toMatchObject([
@@ -62,21 +62,21 @@ test('a subscriber gets only the periods that meet the conditions of the listing
       { state: 'no-data' },
     ]);
   running.set('buyer', await serve(['run', '--home', buyer.home], 1, net.lock));
-  await buyer.types('subscription', 'add', link, '--budget', '5', '--from', at(0), '--until', at(100), '--into', table);
-  await expect.poll(() => owner.types('feed', 'show', 'Pres'), patiently).toMatchObject({ subscribers: [{ version: 1 }] });
+  await buyer.cli('subscription', 'add', link, '--budget', '5', '--from', at(0), '--until', at(100), '--into', table);
+  await expect.poll(() => owner.cli('feed', 'show', 'Pres'), patiently).toMatchObject({ subscribers: [{ version: 1 }] });
   await stop('owner');
   cpSync(owner.home, join(net.folder, 'backup'), { recursive: true });
 
-  expect(await owner.types('feed', 'change', 'Pres', '--keep-days', '30')).toMatchObject({ version: 1, keepDays: 30 });
+  expect(await owner.cli('feed', 'change', 'Pres', '--keep-days', '30')).toMatchObject({ version: 1, keepDays: 30 });
   const correction = ['--name', 'Press', '--between', 'heat=50..150', '--coverage', '60', '--no-max-gap'];
-  expect(await owner.types('feed', 'change', 'Pres', ...correction)).toMatchObject({ name: 'Press', version: 2, keepDays: 30 });
+  expect(await owner.cli('feed', 'change', 'Pres', ...correction)).toMatchObject({ name: 'Press', version: 2, keepDays: 30 });
   await startOwner();
   await send(2, 20);
   await expect.poll(() => [...new Set(readFileSync(table, 'utf8').match(/(?<=,).+/g))], patiently).toEqual(['heat', '20']);
   await expect
     .poll(() => periods('Press'), patiently)
     .toMatchObject([{ state: 'waiting' }, { state: 'waiting' }, { state: 'sold', reason: expect.stringContaining('falls to 20') }]);
-  expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '0.5', obstacle: null, subscribers: [{ openOffers: 0 }] });
+  expect(await owner.cli('feed', 'show', 'Press')).toMatchObject({ earned: '0.5', obstacle: null, subscribers: [{ openOffers: 0 }] });
 });
 
 test('a restored owner adopts the newer listing version, and then applies its unsent price change', async () => {
@@ -94,6 +94,6 @@ test('a restored owner adopts the newer listing version, and then applies its un
   owner = memberAt(restored.home, net.lock);
   await startOwner();
   const promise = { between: [{ low: '50', high: '150' }], coverage: 60, maxGapSeconds: null };
-  await expect.poll(() => owner.types('feed', 'list'), patiently).toMatchObject([{ name: 'Press', version: 3, price: '2', promise }]);
+  await expect.poll(() => owner.cli('feed', 'list'), patiently).toMatchObject([{ name: 'Press', version: 3, price: '2', promise }]);
   expect((await periods('Press'))[0]).toMatchObject({ state: 'waiting' });
 });

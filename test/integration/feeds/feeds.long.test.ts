@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { confirmClock } from '../../../core/services/hosting/clock-jumps.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { feedDocument } from '../../../core/services/member/selling/feeds/records.ts';
 import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
@@ -35,8 +35,8 @@ const faults: string[] = [];
 
 const host = { notify: () => undefined, log: (line: string) => void faults.push(line), logHealth: () => undefined, translate: english };
 
-async function start(participant: Participant): Promise<MemberProgram> {
-  const program = await openProgram(participant, host);
+async function start(openHome: OpenHome): Promise<MemberProgram> {
+  const program = await openProgram(openHome, host);
   await program.begin();
   return program;
 }
@@ -48,9 +48,9 @@ async function write(fields: string, ...hours: number[]): Promise<void> {
   expect((await fetch(`http://127.0.0.1:${port}/api/v2/write?precision=s`, sent)).status).toBe(204);
 }
 
-const run = (...words: string[]) => vouchsafe([...words, '--home', join(net.folder, 'owner')], { passphrase: net.lock.passphrase });
-async function types(...words: string[]) {
-  const { code, output, errors } = await run(...words, '--json');
+const run = (...args: string[]) => vouchsafe([...args, '--home', join(net.folder, 'owner')], { passphrase: net.lock.passphrase });
+async function cli(...args: string[]) {
+  const { code, output, errors } = await run(...args, '--json');
   expect(code, errors).toBe(0);
   return JSON.parse(output);
 }
@@ -58,7 +58,7 @@ async function types(...words: string[]) {
 const periods = async () => (await owner.call('feed.periods', { name })).items.toReversed();
 const states = async (count: number) => (await periods()).slice(0, count).map(({ state }) => state);
 const reach = (...expected: string[]) => vi.waitFor(async () => expect(await states(expected.length)).toEqual(expected), patiently);
-const periodDatasets = async () => (await owner.member.participant.records(datasetDocument)).filter(({ ofFeed }) => ofFeed);
+const periodDatasets = async () => (await owner.member.openHome.records(datasetDocument)).filter(({ ofFeed }) => ofFeed);
 
 beforeAll(async () => {
   net = await startTradeNetwork();
@@ -80,19 +80,19 @@ afterAll(async () => {
 test('the commands plan, add and show a feed, and import a time range', async () => {
   const add = ['feed', 'add', name, '--source', 'plant', '--columns', 'm.heat=heat', 'm.load', '--unit', 'heat=°C', '--price', '0.1'];
   const rules = ['--between', 'heat=-5..100', '--check-on-delivery', '--grace', '0s', '--wait', '1d', '--keep-days', '2'];
-  const plan = await types(...add, '--period', '1h', ...rules, '--dry-run');
+  const plan = await cli(...add, '--period', '1h', ...rules, '--dry-run');
   expect(plan.periods.map(({ state }: { state: string }) => state)).toEqual(['waiting', 'outside', 'waiting', 'no-data', 'waiting']);
   expect((await run(...add, '--period', '15min', '--keep-days', '100', '--dry-run')).code).toBe(0);
   expect((await run(...add, '--period', '1h', '--description', 'x'.repeat(3000))).errors).toContain('description of 2000');
-  expect(await types('feed', 'list')).toEqual([]);
-  ({ link } = await types(...add, '--period', '1h', ...rules, '--licence', 'CC-BY-4.0'));
+  expect(await cli('feed', 'list')).toEqual([]);
+  ({ link } = await cli(...add, '--period', '1h', ...rules, '--licence', 'CC-BY-4.0'));
   expect((await buyer.call('listing.get', { listing: link })).priced).toMatchObject({ version: 1, preview: 'chart' });
   expect(await buyer.call('listing.preview', { listing: link })).not.toBeNull();
   const shown = await run('feed', 'show', name);
   expect(shown.output).toContain(`${at(3)}  no-data`);
   expect(shown.errors).toContain('vouchsafe run');
-  expect(await types('source', 'import', 'plant', '--from', at(0), '--to', at(2))).toMatchObject({ rows: 6 });
-  expect(await types('feed', 'pause', name)).toMatchObject({ state: 'paused' });
+  expect(await cli('source', 'import', 'plant', '--from', at(0), '--to', at(2))).toMatchObject({ rows: 6 });
+  expect(await cli('feed', 'pause', name)).toMatchObject({ state: 'paused' });
 });
 
 test('periods close, history fills a gap, and nothing is recorded without a subscriber', async () => {
@@ -121,7 +121,7 @@ test.each([
   ['period-', 2, 6],
   ['deleting-', 1, 4],
 ])('a period takes a late reading although the program dies at the write of %s number %i', async (prefix, count, rows) => {
-  const { documents } = owner.member.participant;
+  const { documents } = owner.member.openHome;
   const save = documents.save.bind(documents);
   const logged = faults.length;
   let left = count;
@@ -181,7 +181,7 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   await restoreBackup(join(net.folder, 'backup'), net.lock.passphrase, join(net.folder, 'restored'), net.lock);
   owner = await start(await net.reopen('restored'));
   await vi.waitFor(async () => expect(await recorded()).toEqual(before), patiently);
-  const [feed] = await owner.member.participant.records(feedDocument);
+  const [feed] = await owner.member.openHome.records(feedDocument);
   expect(feed?.keepAllUntilMs).toBeGreaterThan(firstMs + 7 * DAY_MS);
   await write('heat=50', 4, 6);
   await vi.waitFor(async () => expect((await periods())[4]).toMatchObject({ state: 'sold', late: 3, rows: 3, reason: null }), patiently);
@@ -201,7 +201,7 @@ test("after a clock jump, retention waits for the owner's confirmation, and then
   await owner.call('feed.pause', { name });
   jumpDate(60 * DAY_MS);
   await net.wait(60 * 86_400);
-  await owner.member.participant.index.catchUp();
+  await owner.member.openHome.index.catchUp();
   await owner.call('feed.pause', { name });
   await owner.call('feed.end', { name });
   expect(await states(2)).toEqual(['waiting', 'outside']);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { type CliMember, memberAt } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
@@ -17,15 +17,15 @@ const from = ['--from', startOf(0).toISOString()];
 const patiently = { timeout: 300_000, interval: 500 };
 
 let net: TradeNetwork;
-let owner: Member;
-let buyer: Member;
+let owner: CliMember;
+let buyer: CliMember;
 let selling: Service;
 let buying: Service;
 let source: InfluxSource;
 let first: string;
 
 const at = (name: string) => join(net.folder, name);
-const run = ({ home }: Member) => serve(['run', '--home', home], 1, net.lock);
+const run = ({ home }: CliMember) => serve(['run', '--home', home], 1, net.lock);
 const send = (press: string, hour: number, heat: number) => sendLines(source, `${press} heat=${heat} ${startOf(hour).getTime() / 1000}`);
 
 beforeAll(async () => {
@@ -35,7 +35,7 @@ beforeAll(async () => {
   buyer = memberAt(net.buyer.home, net.lock);
   [selling, buying] = await Promise.all([run(owner), run(buyer)]);
   const port = await freePortsInARow(1);
-  source = { port, token: (await owner.types('source', 'add', 'plant', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await owner.cli('source', 'add', 'plant', `influx://127.0.0.1:${port}`)).token };
 });
 afterAll(async () => {
   await Promise.all([selling.stop(), buying.stop()]);
@@ -44,7 +44,7 @@ afterAll(async () => {
 
 async function addFeed(press: string, ...options: string[]): Promise<string> {
   const common = ['--source', 'plant', '--columns', `${press}.heat=heat`, '--grace', '1s', '--price', '0.5', ...from];
-  return (await owner.types('feed', 'add', press, ...common, ...options)).link;
+  return (await owner.cli('feed', 'add', press, ...common, ...options)).link;
 }
 const byHand = (unit: string, range: string) => [
   '--unit',
@@ -57,8 +57,8 @@ const byHand = (unit: string, range: string) => [
 ];
 const byTemplate = () => ['--template', at('presses.json'), '--unit', 'heat=°C', '--yes'];
 
-async function refusal(...words: string[]) {
-  const { code, output } = await vouchsafe([...words, '--json', '--home', buyer.home], net.lock);
+async function refusal(...args: string[]) {
+  const { code, output } = await vouchsafe([...args, '--json', '--home', buyer.home], net.lock);
   expect(code).toBe(1);
   return JSON.parse(output).error;
 }
@@ -79,7 +79,7 @@ function rowsOf(table: string): Promise<string[]> {
 }
 
 async function machine(name: string) {
-  const { machines } = await buyer.types('fleet', 'show', 'presses');
+  const { machines } = await buyer.cli('fleet', 'show', 'presses');
   return machines.find((each: { name: string }) => each.name === name);
 }
 
@@ -87,14 +87,14 @@ test('a fleet takes over a subscription with its past deliveries', async () => {
   await send('a', 0, 20.5);
   first = await addFeed('a', ...byHand('°C', '0..100'));
   const limits = ['--budget', '1', ...from, '--until', startOf(100).toISOString()];
-  const { subscriptionId } = await buyer.types('subscription', 'add', first, ...limits, '--into', at('single'));
+  const { subscriptionId } = await buyer.cli('subscription', 'add', first, ...limits, '--into', at('single'));
   await expect.poll(() => rowsOf('single'), patiently).toHaveLength(1);
 
   const create = ['fleet', 'create', 'presses', '--like', first, '--into', at('presses'), '--out', at('presses.json')];
-  const created = await buyer.types(...create);
+  const created = await buyer.cli(...create);
   expect(created).toMatchObject({ compact: true, machines: [], template: { columns: [{ title: 'heat', unit: 'Cel' }] } });
-  expect(await buyer.types(...create)).toEqual(created);
-  expect(await buyer.types('fleet', 'add', 'presses', first, '--as', 'SN-17')).toMatchObject({ subscriptionId, paid: 1 });
+  expect(await buyer.cli(...create)).toEqual(created);
+  expect(await buyer.cli('fleet', 'add', 'presses', first, '--as', 'SN-17')).toMatchObject({ subscriptionId, paid: 1 });
   await send('a', 1, 21);
   await expect.poll(() => rowsOf('presses'), patiently).toEqual(['SN-17 0 20.5', 'SN-17 1 21']);
   expect(await rowsOf('single')).toHaveLength(1);
@@ -109,7 +109,7 @@ test('refuses a different unit, or a name, feed or table that is already in use,
     what: 'The column "heat" has numbers in °F, but the template has numbers in °C.',
   });
   expect(await add(first, 'SN-21')).toMatchObject({ code: 'MACHINE_EXISTS' });
-  expect(await buyer.types('subscription', 'list')).toHaveLength(1);
+  expect(await buyer.cli('subscription', 'list')).toHaveLength(1);
 
   const create = (name: string, table: string, ...more: string[]) =>
     refusal('fleet', 'create', name, '--like', first, '--into', at(table), ...more);
@@ -119,22 +119,22 @@ test('refuses a different unit, or a name, feed or table that is already in use,
   expect(await create('other', 'single')).toMatchObject({ code: 'FOLDER_HOLDS_OTHER_DATA' });
   writeFileSync(at('notes.json'), '{}');
   expect(await create('other', 'other', '--out', at('notes.json'))).toMatchObject({ code: 'ARGUMENT_INVALID' });
-  expect(await buyer.types('fleet', 'list')).toHaveLength(1);
+  expect(await buyer.cli('fleet', 'list')).toHaveLength(1);
 });
 
 const delivered = ['=SN/18 0 30', 'SN-17 0 20.5', 'SN-17 1 21', 'SN-19 0 40.25'];
 
 test('machines join by link and by invitation, while another has used up its budget', async () => {
   await Promise.all([send('a', 2, 22), send('b', 0, 30), send('c', 0, 40.25)]);
-  await buyer.types('fleet', 'add', 'presses', await addFeed('b', ...byTemplate()), '--as', '=SN/18', '--budget', '5', ...from);
+  await buyer.cli('fleet', 'add', 'presses', await addFeed('b', ...byTemplate()), '--as', '=SN/18', '--budget', '5', ...from);
   await addFeed('c', ...byTemplate());
   const share = ['share', 'add', 'c', '--with', 'maker', '--price', '0', '--out', at('c.vouchsafe-share')];
-  expect(await owner.types(...share, '--public-conditions')).toMatchObject({ sealed: true });
-  const { code } = await buyer.types('fleet', 'add', 'presses', at('c.vouchsafe-share'), '--as', 'SN-19');
-  await expect.poll(() => owner.types('share', 'confirm', 'maker', '--code', code), patiently).toMatchObject({ state: 'active' });
+  expect(await owner.cli(...share, '--public-conditions')).toMatchObject({ sealed: true });
+  const { code } = await buyer.cli('fleet', 'add', 'presses', at('c.vouchsafe-share'), '--as', 'SN-19');
+  await expect.poll(() => owner.cli('share', 'confirm', 'maker', '--code', code), patiently).toMatchObject({ state: 'active' });
 
   await expect.poll(() => rowsOf('presses'), patiently).toEqual(delivered);
-  expect(await buyer.types('fleet', 'show', 'presses')).toMatchObject({
+  expect(await buyer.cli('fleet', 'show', 'presses')).toMatchObject({
     paid: 4,
     spent: '1.5',
     budget: '6',
@@ -149,9 +149,9 @@ test('machines join by link and by invitation, while another has used up its bud
 });
 
 test('exports chosen machines and times, and keeps names as text', async () => {
-  expect(await buyer.types('fleet', 'export', 'presses', at('all.parquet'))).toMatchObject({ periods: 4, warnings: [] });
+  expect(await buyer.cli('fleet', 'export', 'presses', at('all.parquet'))).toMatchObject({ periods: 4, warnings: [] });
   expect(await rowsIn(at('all.parquet'))).toEqual(delivered);
-  await buyer.types('fleet', 'export', 'presses', at('some.csv'), '--until', startOf(1).toISOString(), '--machines', 'sn-17', '=SN/18');
+  await buyer.cli('fleet', 'export', 'presses', at('some.csv'), '--until', startOf(1).toISOString(), '--machines', 'sn-17', '=SN/18');
   const lines = readFileSync(at('some.csv'), 'utf8').trim().split('\n');
   expect(lines).toEqual([
     expect.stringContaining(',machine,heat'),
@@ -161,7 +161,7 @@ test('exports chosen machines and times, and keeps names as text', async () => {
 });
 
 test('refuses a version with weaker conditions', async () => {
-  const { version } = await owner.types('feed', 'change', 'a', '--between', 'heat=0..900');
+  const { version } = await owner.cli('feed', 'change', 'a', '--between', 'heat=0..900');
   const { subscriptionId } = await machine('SN-17');
   expect(await refusal('subscription', 'accept', subscriptionId, String(version))).toMatchObject({ code: 'FEED_DOES_NOT_FIT' });
 });
@@ -169,16 +169,16 @@ test('refuses a version with weaker conditions', async () => {
 test('a machine keeps its name when its feed is replaced, but not the periods bought under weaker conditions', async () => {
   await send('d', 3, 500);
   const link = await addFeed('d', ...byHand('°C', '0..900'));
-  const { subscriptionId } = await buyer.types('subscription', 'add', link, '--budget', '5', ...from, '--until', startOf(99).toISOString());
-  await expect.poll(() => buyer.types('subscription', 'show', subscriptionId), patiently).toMatchObject({ paid: 1 });
-  const { version } = await owner.types('feed', 'change', 'd', '--between', 'heat=0..100');
-  await buyer.types('subscription', 'accept', subscriptionId, String(version));
+  const { subscriptionId } = await buyer.cli('subscription', 'add', link, '--budget', '5', ...from, '--until', startOf(99).toISOString());
+  await expect.poll(() => buyer.cli('subscription', 'show', subscriptionId), patiently).toMatchObject({ paid: 1 });
+  const { version } = await owner.cli('feed', 'change', 'd', '--between', 'heat=0..100');
+  await buyer.cli('subscription', 'accept', subscriptionId, String(version));
 
   const add = ['fleet', 'add', 'presses', link, '--as', 'sn-17'];
   expect(await refusal(...add, '--replace')).toMatchObject({ code: 'MACHINE_EXISTS' });
-  await buyer.types('fleet', 'remove', 'presses', 'SN-17');
+  await buyer.cli('fleet', 'remove', 'presses', 'SN-17');
   expect(await refusal(...add)).toMatchObject({ code: 'MACHINE_EXISTS' });
-  await buyer.types(...add, '--replace');
+  await buyer.cli(...add, '--replace');
   await send('d', 4, 24);
   await expect.poll(() => rowsOf('presses'), patiently).toEqual([...delivered, 'SN-17 4 24'].sort());
   await expect
@@ -186,7 +186,7 @@ test('a machine keeps its name when its feed is replaced, but not the periods bo
     .toMatchObject({ paid: 4, notInTable: 1, needsAttention: true, warnings: [expect.stringContaining('stays between 0 and 100')] });
 
   // The table has the hours 0 and 1 of the earlier feed. The new one has skipped hour 2.
-  expect(await buyer.types('subscription', 'show', subscriptionId)).toMatchObject({ from: startOf(2).toISOString() });
+  expect(await buyer.cli('subscription', 'show', subscriptionId)).toMatchObject({ from: startOf(2).toISOString() });
   const { findings, lastArrival } = await machine('SN-17');
   expect(findings).toMatchObject([{ kind: 'skipped', start: startOf(2).toISOString(), count: 1, needsAttention: true }]);
   expect(new Date(lastArrival) > startOf(9)).toBe(true);
@@ -194,7 +194,7 @@ test('a machine keeps its name when its feed is replaced, but not the periods bo
 
 test("the view of a machine shows the table's periods from all feeds of that machine", async () => {
   const view = ['view', 'fleet', 'presses'];
-  expect(await buyer.types(...view, '--series', 'heat')).toMatchObject({
+  expect(await buyer.cli(...view, '--series', 'heat')).toMatchObject({
     until: startOf(5).toISOString(),
     series: [
       { machine: '=SN/18', count: 1, greatest: 30 },
@@ -203,7 +203,7 @@ test("the view of a machine shows the table's periods from all feeds of that mac
     ],
     warnings: [],
   });
-  expect(await buyer.types(...view, '--machines', 'sn-17', '--rows', '1')).toMatchObject({ totalRows: 3 });
+  expect(await buyer.cli(...view, '--machines', 'sn-17', '--rows', '1')).toMatchObject({ totalRows: 3 });
   expect(await refusal(...view, '--machines', 'SN-99')).toMatchObject({ code: 'MACHINE_UNKNOWN' });
   expect(await refusal(...view, '--rows', '1')).toMatchObject({ code: 'ARGUMENT_INVALID' });
 });
@@ -211,7 +211,7 @@ test("the view of a machine shows the table's periods from all feeds of that mac
 test('exports the periods of all accepted versions without the storage nodes, after a restart', async () => {
   await buying.stop();
   for (const proxy of net.services.proxies) await net.stop(proxy);
-  const { warnings } = await buyer.types('fleet', 'export', 'presses', at('offline.parquet'));
+  const { warnings } = await buyer.cli('fleet', 'export', 'presses', at('offline.parquet'));
   expect(warnings).toEqual([expect.stringContaining('stays between 0 and 100')]);
   expect(await rowsIn(at('offline.parquet'))).toEqual(await rowsOf('presses'));
   for (const proxy of net.services.proxies) await net.start(proxy);
@@ -225,20 +225,20 @@ test('writes a lost table again after a restart, and fills a new one', async () 
   expect(await machine('SN-19')).toMatchObject({ notInTable: 1, health: { cause: 'not-running' } });
   buying = await run(buyer);
   await expect.poll(() => rowsOf('presses'), patiently).toEqual(rows);
-  expect(await buyer.types('fleet', 'change', 'presses', '--into', at('moved'))).toMatchObject({ compact: true });
+  expect(await buyer.cli('fleet', 'change', 'presses', '--into', at('moved'))).toMatchObject({ compact: true });
   await expect.poll(() => rowsOf('moved'), patiently).toEqual(rows);
 });
 
 test('dissolving a fleet gives a subscription its own table back, and recreating the fleet continues the fleet table', async () => {
   const rows = await rowsOf('moved');
   const { listingId } = await machine('=SN/18');
-  await buyer.types('fleet', 'template', 'presses', '--out', at('again.json'));
-  await buyer.types('fleet', 'dissolve', 'presses');
+  await buyer.cli('fleet', 'template', 'presses', '--out', at('again.json'));
+  await buyer.cli('fleet', 'dissolve', 'presses');
   await expect.poll(() => rowsOf('single'), patiently).toHaveLength(2);
 
-  await buyer.types('fleet', 'create', 'presses', '--template', at('again.json'), '--into', at('moved'));
+  await buyer.cli('fleet', 'create', 'presses', '--template', at('again.json'), '--into', at('moved'));
   expect(await refusal('fleet', 'add', 'presses', listingId, '--as', 'SN-18')).toMatchObject({ code: 'MACHINE_EXISTS' });
-  await buyer.types('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
+  await buyer.cli('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
   await send('b', 5, 35);
   await expect.poll(() => rowsOf('moved'), patiently).toEqual([...rows, '=SN/18 5 35'].sort());
 });
@@ -247,17 +247,17 @@ test('adds a column to the same table, which a fleet from the new template conti
   const before = await rowsInTable(at('moved'));
   const change = ['fleet', 'change', 'presses', '--add-column', 'oil', '--unit', '°C'];
   const columns = [{ title: 'heat' }, { title: 'oil', unit: 'Cel', optional: true }];
-  expect(await buyer.types(...change)).toMatchObject({ template: { columns }, machines: [{ absentColumns: ['oil'] }] });
-  expect(await buyer.types(...change)).toMatchObject({ template: { columns } });
+  expect(await buyer.cli(...change)).toMatchObject({ template: { columns }, machines: [{ absentColumns: ['oil'] }] });
+  expect(await buyer.cli(...change)).toMatchObject({ template: { columns } });
   expect(await refusal('fleet', 'change', 'presses', '--add-column', 'Heat')).toMatchObject({ code: 'FLEET_INVALID' });
-  const create = (template: string) => buyer.types('fleet', 'create', 'presses', '--template', at(template), '--into', at('moved'));
+  const create = (template: string) => buyer.cli('fleet', 'create', 'presses', '--template', at(template), '--into', at('moved'));
   expect(await create('again.json')).toMatchObject({ template: { columns } });
 
   const { listingId } = await machine('=SN/18');
-  await buyer.types('fleet', 'template', 'presses', '--out', at('wider.json'));
-  await buyer.types('fleet', 'dissolve', 'presses');
+  await buyer.cli('fleet', 'template', 'presses', '--out', at('wider.json'));
+  await buyer.cli('fleet', 'dissolve', 'presses');
   await create('wider.json');
-  await buyer.types('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
+  await buyer.cli('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
   await send('b', 6, 36);
   const added = { time: startOf(6), machine: '=SN/18', heat: 36, oil: null };
   await expect.poll(() => rowsInTable(at('moved')), patiently).toEqual([...before, added]);
@@ -267,9 +267,9 @@ test('the table, page, export and view mark a period as out of range, even if it
   const template = JSON.parse(readFileSync(at('presses.json'), 'utf8'));
   const columns = [{ ...template.columns[0], optional: true }];
   writeFileSync(at('ovens.json'), JSON.stringify({ ...template, format: 'vouchsafe-template-2', columns }));
-  await buyer.types('fleet', 'create', 'ovens', '--template', at('ovens.json'), '--into', at('ovens'), '--check-columns');
+  await buyer.cli('fleet', 'create', 'ovens', '--template', at('ovens.json'), '--into', at('ovens'), '--check-columns');
   await Promise.all([send('e', 0, 99), send('e', 1, 131)]);
-  await buyer.types('fleet', 'add', 'ovens', await addFeed('e', ...byHand('°C', '0..900')), '--as', 'O-1', '--budget', '5', ...from);
+  await buyer.cli('fleet', 'add', 'ovens', await addFeed('e', ...byHand('°C', '0..900')), '--as', 'O-1', '--budget', '5', ...from);
 
   const why = expect.stringContaining('"heat" reached 131 °C');
   const rows = [
@@ -279,9 +279,9 @@ test('the table, page, export and view mark a period as out of range, even if it
   await expect.poll(() => rowsInTable(at('ovens')), patiently).toMatchObject(rows);
   await buying.stop();
   const findings = [{ kind: 'outside', start: startOf(1).toISOString(), why }];
-  expect(await buyer.types('fleet', 'show', 'ovens')).toMatchObject({ machines: [{ metTemplate: 1, needsAttention: true, findings }] });
-  expect(await buyer.types('view', 'fleet', 'ovens')).toMatchObject({ findings });
-  await buyer.types('fleet', 'export', 'ovens', at('ovens.csv'));
+  expect(await buyer.cli('fleet', 'show', 'ovens')).toMatchObject({ machines: [{ metTemplate: 1, needsAttention: true, findings }] });
+  expect(await buyer.cli('view', 'fleet', 'ovens')).toMatchObject({ findings });
+  await buyer.cli('fleet', 'export', 'ovens', at('ovens.csv'));
   expect(readFileSync(at('ovens.csv'), 'utf8')).toMatch(/,O-1,99,met,\s.*,O-1,131,outside,.*reached 131/s);
 
   rmSync(at('ovens'), { recursive: true });

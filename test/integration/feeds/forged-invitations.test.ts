@@ -24,8 +24,8 @@ let fromPlant: string;
 let fromEve: string;
 
 async function share(owner: Person, name: string, firstValue: number): Promise<string> {
-  const { datasetId } = await owner.types('dataset', 'import', writeReadings(scene.at('press.csv'), 20, firstValue));
-  return (await owner.types('share', 'add', datasetId, '--with', 'Maker', '--sender', 'plant', '--out', scene.at(name))).file;
+  const { datasetId } = await owner.cli('dataset', 'import', writeReadings(scene.at('press.csv'), 20, firstValue));
+  return (await owner.cli('share', 'add', datasetId, '--with', 'Maker', '--sender', 'plant', '--out', scene.at(name))).file;
 }
 
 async function requestFor({ listingId }: InvitedShare): Promise<IndexedRequest> {
@@ -61,7 +61,7 @@ let code: string;
 
 test('the owner cannot confirm a request whose sealing key differs from the key that the buyer signed', async () => {
   const { shareId, key } = shareIn(fromPlant);
-  ({ code } = await maker.types('share', 'accept', edited(fromEve, { shareId, key })));
+  ({ code } = await maker.cli('share', 'accept', edited(fromEve, { shareId, key })));
   const request = await requestFor(shareIn(fromEve));
   const claim = orderIn(request.words)?.share as NonNullable<Order['share']>;
   const seal = { key: toHex(random.bytes(32)), signature: claim.seal?.signature as Hex };
@@ -83,11 +83,11 @@ test('a genuine invitation is reported as conflicting with an accepted forged on
 let offerId: string;
 
 test('a partner is not told that only the sender can read, if nobody has asked for its code', async () => {
-  await maker.types('share', 'leave', shareIn(fromPlant).shareId);
+  await maker.cli('share', 'leave', shareIn(fromPlant).shareId);
   const { shareId } = shareIn(fromEve);
-  await maker.types('share', 'accept', fromEve);
+  await maker.cli('share', 'accept', fromEve);
   // Eve needs no call, because the code follows from the invitation and the address on the chain.
-  await eve.types('share', 'confirm', 'Maker', '--code', (await maker.share(shareId)).code);
+  await eve.cli('share', 'confirm', 'Maker', '--code', (await maker.share(shareId)).code);
   await Promise.all([eve.start(), maker.start()]);
   await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered' });
   await Promise.all([eve.stop(), maker.stop()]);
@@ -99,18 +99,18 @@ test('a partner is not told that only the sender can read, if nobody has asked f
 
 test("a stranger's data does not become the delivery of the plant's share", async () => {
   const second = await share(plant, 'second.vouchsafe-share', 30);
-  await maker.types('share', 'accept', second, '--into', scene.at('delivered.csv'));
+  await maker.cli('share', 'accept', second, '--into', scene.at('delivered.csv'));
   const { requestId, buyer, deadline } = await requestFor(shareIn(second));
-  const { datasetId } = await eve.types('dataset', 'import', writeReadings(scene.at('invented.csv'), 20, 80));
-  await eve.types('dataset', 'publish', datasetId);
-  const invented = (await eve.types('offer', 'make', requestId, datasetId)).offerId;
+  const { datasetId } = await eve.cli('dataset', 'import', writeReadings(scene.at('invented.csv'), 20, 80));
+  await eve.cli('dataset', 'publish', datasetId);
+  const invented = (await eve.cli('offer', 'make', requestId, datasetId)).offerId;
   expect(await maker.tries('purchase', 'accept', invented)).toMatchObject({ error: { code: 'OFFER_NOT_SEALED' } });
 
   await forgeEvents(scene, await offeredByPlant(invented), ['Bought', invented, buyer, deadline], ['Ended', invented, PAID]);
   const delivery = { state: 'blocked', why: expect.stringContaining('has not sealed it') };
   expect(await maker.tries('share', 'accept', second)).toMatchObject({ offerId: null, delivery });
   expect(existsSync(scene.at('delivered.csv'))).toBe(false);
-  expect(await maker.types('purchase', 'received')).toMatchObject([{ offerId }]);
+  expect(await maker.cli('purchase', 'received')).toMatchObject([{ offerId }]);
 });
 
 test('received data stays attributed to the owner who signed it, despite forged chain events', async () => {

@@ -4,7 +4,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { listingDocument, newestListing } from '../../../core/services/member/home/listing-records.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { catalogueSources } from '../../../core/services/member/home/storage-nodes.ts';
 import { requireListing, saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
 import type { IndexedOffer } from '../../../core/sharing/chain-index.ts';
@@ -33,7 +33,7 @@ let labShareId: string;
 let hiddenVersion: number;
 
 const share = (partner: string, ...options: string[]) =>
-  plant.types('share', 'add', 'source:press', '--with', partner, '--out', scene.at(`for ${partner}`), ...options);
+  plant.cli('share', 'add', 'source:press', '--with', partner, '--out', scene.at(`for ${partner}`), ...options);
 
 /** The nodes keep the later versions, and so refuse others with their numbers. */
 function showAsNewest(version: number): void {
@@ -47,19 +47,19 @@ beforeAll(async () => {
   const maker = await scene.member('maker');
   await plant.start();
   const port = await freePortsInARow(1);
-  const { token } = await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
+  const { token } = await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   for (const hour of [0, 1]) await sendLines({ port, token }, `press heat=${70 + hour} ${3600 * (firstHour + hour)}`);
   const added = await share('Maker');
   ({ listingId, shareId: makerShareId } = added);
-  await plant.types('feed', 'change', 'press', '--grace', '1s');
+  await plant.cli('feed', 'change', 'press', '--grace', '1s');
   await plant.stop();
-  ({ code: makerCode } = await maker.types('share', 'accept', added.file));
+  ({ code: makerCode } = await maker.cli('share', 'accept', added.file));
 
   const copy = scene.personAt('copy');
   cpSync(plant.home, copy.home, { recursive: true });
-  databases = await listingDatabases(() => copy.types('feed', 'change', 'press', '--description', 'Heat'));
-  await copy.types('feed', 'change', 'press', '--description', 'Heat of the press');
-  ({ version: hiddenVersion } = await copy.types('feed', 'show', 'press'));
+  databases = await listingDatabases(() => copy.cli('feed', 'change', 'press', '--description', 'Heat'));
+  await copy.cli('feed', 'change', 'press', '--description', 'Heat of the press');
+  ({ version: hiddenVersion } = await copy.cli('feed', 'show', 'press'));
   showAsNewest(hiddenVersion - 2);
 });
 afterAll(() => scene.end());
@@ -68,7 +68,7 @@ test('a partner who edits the bounds out of its invitation is offered no earlier
   await plant.start();
   const added = await share('Lab', '--from', secondHour);
   labShareId = added.shareId;
-  const { code } = await lab.types('share', 'accept', edited(added.file, { fromMs: null }), '--into', scene.at('lab.csv'));
+  const { code } = await lab.cli('share', 'accept', edited(added.file, { fromMs: null }), '--into', scene.at('lab.csv'));
   await plant.run('share', 'confirm', 'Lab', '--code', code);
   await lab.start();
   await expect.poll(() => rowsIn(scene.at('lab.csv')), patiently).toEqual([expect.stringMatching(/,71\b/)]);
@@ -81,7 +81,7 @@ test('the owner still counts an ended partner as a reader if the storage nodes r
   await plant.run('share', 'end', 'Lab');
   expect(await plant.share(labShareId)).toMatchObject({ state: 'ending' });
   showAsNewest(hiddenVersion);
-  const { readers } = await plant.types('share', 'confirm', 'Maker', '--code', makerCode);
+  const { readers } = await plant.cli('share', 'confirm', 'Maker', '--code', makerCode);
   expect(await plant.share(labShareId)).toMatchObject({ state: 'ended' });
   expect(readers.text).toContain('other partners');
 });
@@ -106,16 +106,16 @@ test('a delivery does not count for a different period that forged chain events 
 
 /** Gives the home an unsent change, and the nodes another branch with the last version but one. Each merge of branches takes a number. */
 async function forkNearLastVersion(): Promise<void> {
-  const participant = await openParticipant({ home: plant.home, lock });
+  const openHome = await unlockMemberHome({ home: plant.home, lock });
   try {
-    const stored = await requireListing(participant, listingId);
-    const { place } = catalogueSources(participant, 0);
+    const stored = await requireListing(openHome, listingId);
+    const { deployment } = catalogueSources(openHome, 0);
     const versionOf = async (version: number) => {
       const listing = { ...newestListing(stored), version };
-      return { listing, signed: await signListing(participant.random, participant.keysOf(0).account, place, saltOf(stored), listing) };
+      return { listing, signed: await signListing(openHome.random, openHome.keysOf(0).account, deployment, saltOf(stored), listing) };
     };
     const [sent, unsent, other] = [await versionOf(VERSIONS_MAX - 3), await versionOf(VERSIONS_MAX - 2), await versionOf(VERSIONS_MAX - 1)];
-    await participant.documents.save(listingDocument(listingId), {
+    await openHome.documents.save(listingDocument(listingId), {
       ...stored,
       versions: [...stored.versions, sent, unsent],
       sent: stored.sent && { ...stored.sent, version: sent.listing.version },
@@ -124,7 +124,7 @@ async function forkNearLastVersion(): Promise<void> {
       database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, other.listing.version, JSON.stringify(other.signed));
     showAsNewest(other.listing.version);
   } finally {
-    await participant.close();
+    await openHome.close();
   }
 }
 

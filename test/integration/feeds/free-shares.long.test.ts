@@ -7,7 +7,7 @@ import { notePathOf } from '../../../core/operations/purchases.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { archiveFinished } from '../../../core/services/member/buying/subscriptions/archiving.ts';
 import { openSubscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { takeCopy } from '../../../core/services/member/selling/copies/delegate-copies.ts';
 import { grantCopy } from '../../../core/services/member/selling/copies/member-copies.ts';
@@ -22,7 +22,7 @@ const GATEWAYS = 4;
 const PARTNERS = 2;
 const patiently = { timeout: 600_000, interval: 5000 };
 const firstHour = Math.floor(Date.now() / 3_600_000) - 5;
-const range = (length: number) => Array.from({ length }, (_, place) => place);
+const range = (length: number) => Array.from({ length }, (_, index) => index);
 
 let scene: ShareScene;
 beforeAll(async () => {
@@ -45,16 +45,16 @@ async function addGateway(name: string, plant: Person, partners: readonly Person
   const gateway = await createGateway(name, plant);
   await gateway.start();
   const port = await freePortsInARow(1);
-  const source = { port, token: (await gateway.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  const source = { port, token: (await gateway.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   const send = (hour: number) =>
-    sendLines(source, partners.map((_, place) => `press heat${place}=${hour} ${(firstHour + hour) * 3600}`).join('\n'));
+    sendLines(source, partners.map((_, index) => `press heat${index}=${hour} ${(firstHour + hour) * 3600}`).join('\n'));
   await send(0);
-  for (const [place, partner] of partners.entries()) {
-    const options = ['--columns', `press.heat${place}`, '--with', `P${place}`, '--out', scene.at(`${name}-${place}.vouchsafe-share`)];
-    const { file, title } = await gateway.types('share', 'add', 'source:press', ...options);
-    await gateway.types('feed', 'change', title, '--grace', '1s');
-    const { code } = await partner.types('share', 'accept', file);
-    await gateway.types('share', 'confirm', `P${place}`, '--code', code);
+  for (const [index, partner] of partners.entries()) {
+    const options = ['--columns', `press.heat${index}`, '--with', `P${index}`, '--out', scene.at(`${name}-${index}.vouchsafe-share`)];
+    const { file, title } = await gateway.cli('share', 'add', 'source:press', ...options);
+    await gateway.cli('feed', 'change', title, '--grace', '1s');
+    const { code } = await partner.cli('share', 'accept', file);
+    await gateway.cli('share', 'confirm', `P${index}`, '--code', code);
   }
   return { gateway, send };
 }
@@ -63,17 +63,17 @@ async function addGateway(name: string, plant: Person, partners: readonly Person
 test('every period of every feed arrives', { timeout: 1_800_000 }, async () => {
   const plant = await scene.member('plant', undefined, 0n);
   const partners: Person[] = [];
-  for (const place of range(PARTNERS)) partners.push(await scene.member(`partner-${place}`, undefined, 0n));
+  for (const index of range(PARTNERS)) partners.push(await scene.member(`partner-${index}`, undefined, 0n));
   for (const partner of partners) await partner.start();
   const plants = [];
-  for (const place of range(GATEWAYS)) plants.push(await addGateway(`gateway-${place}`, plant, partners));
+  for (const index of range(GATEWAYS)) plants.push(await addGateway(`gateway-${index}`, plant, partners));
 
   await Promise.all(plants.map(({ send }) => send(1).then(() => send(2))));
   const flowing = { sealed: true, delivered: 3, obstacle: null, delivery: { state: 'working' } };
   for (const partner of partners)
-    await expect.poll(() => partner.types('share', 'list'), patiently).toMatchObject(Array(GATEWAYS).fill(flowing));
+    await expect.poll(() => partner.cli('share', 'list'), patiently).toMatchObject(Array(GATEWAYS).fill(flowing));
   for (const { gateway } of plants)
-    await expect.poll(() => gateway.types('share', 'list'), patiently).toMatchObject(Array(PARTNERS).fill(flowing));
+    await expect.poll(() => gateway.cli('share', 'list'), patiently).toMatchObject(Array(PARTNERS).fill(flowing));
   await Promise.all([...partners, ...plants.map(({ gateway }) => gateway)].map((member) => member.stop()));
 });
 
@@ -90,15 +90,15 @@ describe('a sealed share', () => {
 
   /** Returns the share and the partner's code. The partner is not confirmed yet. */
   async function invite(from: Person, data: string, name: string, ...options: string[]) {
-    const added = await from.types('share', 'add', data, '--with', name, '--out', scene.at(`${name}.vouchsafe-share`), ...options);
+    const added = await from.cli('share', 'add', data, '--with', name, '--out', scene.at(`${name}.vouchsafe-share`), ...options);
     expect(added).toMatchObject({ sealed: true });
-    const { code } = await maker.types('share', 'accept', added.file, '--into', scene.at(`${name}.csv`));
+    const { code } = await maker.cli('share', 'accept', added.file, '--into', scene.at(`${name}.csv`));
     return { ...added, code };
   }
 
   /** Confirms the maker, and returns the offer that it has received. */
   async function deliver(from: Person, { shareId, code }: { readonly shareId: string; readonly code: string }): Promise<string> {
-    await from.types('share', 'confirm', shareId, '--code', code);
+    await from.cli('share', 'confirm', shareId, '--code', code);
     await expect.poll(() => maker.share(shareId), soon).toMatchObject({ state: 'delivered', obstacle: null });
     return (await maker.share(shareId)).offerId;
   }
@@ -123,21 +123,21 @@ describe('a sealed share', () => {
   test('delivers the original file, and its rounding is no surprise', async () => {
     const { datasetId, file } = await draft(owner);
     const offerId = await deliver(owner, await invite(owner, datasetId, 'Original', '--original'));
-    await maker.types('purchase', 'save', offerId, scene.at('original'));
+    await maker.cli('purchase', 'save', offerId, scene.at('original'));
     expect(readFileSync(scene.at('original'), 'utf8')).toBe(readFileSync(file, 'utf8'));
-    expect(await maker.types('purchase', 'check', offerId)).toMatchObject({ holds: true, checks: [{}, {}] });
+    expect(await maker.cli('purchase', 'check', offerId)).toMatchObject({ holds: true, checks: [{}, {}] });
     const origin = { extent: { rows: 40 }, rounding: [expect.stringContaining('Temperature')], warnings: [] };
-    expect(await maker.types('purchase', 'origin', offerId)).toMatchObject(origin);
-    expect(await maker.types('view', 'purchase', offerId)).toMatchObject({ series: [{ unit: '[degF]', count: 40 }] });
+    expect(await maker.cli('purchase', 'origin', offerId)).toMatchObject(origin);
+    expect(await maker.cli('view', 'purchase', offerId)).toMatchObject({ series: [{ unit: '[degF]', count: 40 }] });
   });
 
   test('without a time column needs consent, and the note beside an export names its outliers', async () => {
     writeFileSync(scene.at('meter.csv'), 'level\n1.5\n2.5\n-1.8e17\n3.5\n4.5\n');
-    const { datasetId } = await owner.types('dataset', 'import', scene.at('meter.csv'));
+    const { datasetId } = await owner.cli('dataset', 'import', scene.at('meter.csv'));
     const refused = await owner.tries('share', 'add', datasetId, '--with', 'Meter', '--out', scene.at('refused'));
     expect(refused).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
     const offerId = await deliver(owner, await invite(owner, datasetId, 'Levels', '--public-conditions'));
-    await maker.types('purchase', 'export', offerId, scene.at('exported.csv'));
+    await maker.cli('purchase', 'export', offerId, scene.at('exported.csv'));
     expect(linesIn('exported.csv')).toEqual(expect.arrayContaining(['1.5', '2.5', '3.5', '4.5']));
     expect(linesIn(notePathOf('exported.csv'))).toContainEqual(expect.stringContaining('missing in column "level" (cells: 1)'));
   });
@@ -146,8 +146,8 @@ describe('a sealed share', () => {
     const member = await scene.member('locked');
     const { datasetId } = await draft(member);
     const gateway = await createGateway('delegate', member);
-    const vault = await openParticipant({ home: member.home, lock });
-    const holder = await openParticipant({ home: gateway.home, lock: { passphrase } });
+    const vault = await unlockMemberHome({ home: member.home, lock });
+    const holder = await unlockMemberHome({ home: gateway.home, lock: { passphrase } });
     const copyId = await takeCopy(holder, await grantCopy(vault, datasetId as Hex));
     await Promise.all([vault.close(), holder.close()]);
     await gateway.start();
@@ -158,14 +158,14 @@ describe('a sealed share', () => {
 
   test('of a feed delivers an added column', async () => {
     const port = await freePortsInARow(1);
-    source = { port, token: (await owner.types('source', 'add', 'mill', `influx://127.0.0.1:${port}`)).token };
+    source = { port, token: (await owner.cli('source', 'add', 'mill', `influx://127.0.0.1:${port}`)).token };
     await send(0);
     const invited = await invite(owner, 'source:mill', 'Mill', '--columns', 'mill.heat=heat');
     feed = invited;
-    await owner.types('feed', 'change', 'mill', '--grace', '1s');
-    await owner.types('share', 'confirm', 'Mill', '--code', invited.code);
+    await owner.cli('feed', 'change', 'mill', '--grace', '1s');
+    await owner.cli('share', 'confirm', 'Mill', '--code', invited.code);
     await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(['heat', '20']);
-    await owner.types('feed', 'change', 'mill', '--add-columns', 'mill.force=force');
+    await owner.cli('feed', 'change', 'mill', '--add-columns', 'mill.force=force');
     await send(1);
     await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(['heat,force', '20,', '21,1']);
     ({ subscriptionId } = await maker.share(feed.shareId));
@@ -185,23 +185,23 @@ describe('a sealed share', () => {
     // The owner's backup has no readings, so only the adopted record can give this period to a new partner.
     const lab = await scene.member('lab');
     const from = new Date((firstHour + 2) * 3_600_000).toISOString();
-    const { file } = await owner.types('share', 'add', 'mill', '--with', 'Lab', '--from', from, '--out', scene.at('lab.vouchsafe-share'));
-    const { code } = await lab.types('share', 'accept', file, '--into', scene.at('lab.csv'));
-    await owner.types('share', 'confirm', 'Lab', '--code', code);
+    const { file } = await owner.cli('share', 'add', 'mill', '--with', 'Lab', '--from', from, '--out', scene.at('lab.vouchsafe-share'));
+    const { code } = await lab.cli('share', 'accept', file, '--into', scene.at('lab.csv'));
+    await owner.cli('share', 'confirm', 'Lab', '--code', code);
     await lab.start();
     await expect.poll(() => valuesIn('lab.csv'), soon).toEqual(['heat,force', '22,2']);
     await lab.stop();
-    await owner.types('share', 'confirm', 'Mill', '--again');
+    await owner.cli('share', 'confirm', 'Mill', '--again');
   });
 
   test("is exported and viewed from the partner's archive", async () => {
     await maker.stop();
     const host = { notify: () => undefined, log: () => undefined, translate: english };
-    const program = await openProgram(await openParticipant({ home: maker.home, lock }), host);
+    const program = await openProgram(await unlockMemberHome({ home: maker.home, lock }), host);
     const { member } = program;
     await archiveFinished(member, (await openSubscriptions(member)).all, member.closing, 1).finally(() => program.close());
     expect(existsSync(scene.at('maker', 'archive.sqlite'))).toBe(true);
-    expect(await maker.types('subscription', 'export', subscriptionId, scene.at('archived.csv'))).toMatchObject({ rows: 3, warnings: [] });
+    expect(await maker.cli('subscription', 'export', subscriptionId, scene.at('archived.csv'))).toMatchObject({ rows: 3, warnings: [] });
     expect(valuesIn('archived.csv')).toEqual(threeHours);
     const series = [
       { title: 'heat', count: 3, greatest: 22 },
@@ -209,20 +209,20 @@ describe('a sealed share', () => {
     ];
     // Only a running program reads the version that has added the column.
     await maker.start();
-    await expect.poll(() => maker.types('view', 'subscription', subscriptionId), soon).toMatchObject({ series, warnings: [] });
+    await expect.poll(() => maker.cli('view', 'subscription', subscriptionId), soon).toMatchObject({ series, warnings: [] });
     await maker.stop();
   });
 
   test("is restored from the partner's recovery phrase, and continues when the partner accepts the invitation again", async () => {
-    const received = async () => (await maker.types('purchase', 'received')).map(({ offerId }: { offerId: string }) => offerId).sort();
+    const received = async () => (await maker.cli('purchase', 'received')).map(({ offerId }: { offerId: string }) => offerId).sort();
     const before = await received();
     maker = await scene.withPhraseOf(maker, 'maker-again');
-    expect(await maker.types('identity', 'restore')).toMatchObject({ missing: [] });
+    expect(await maker.cli('identity', 'restore')).toMatchObject({ missing: [] });
     expect(await received()).toEqual(before);
     await maker.start();
-    await maker.types('share', 'accept', scene.at('Original.vouchsafe-share'), '--into', scene.at('original-again.csv'));
+    await maker.cli('share', 'accept', scene.at('Original.vouchsafe-share'), '--into', scene.at('original-again.csv'));
     await expect.poll(() => linesIn('original-again.csv'), soon).toEqual(linesIn('Original.csv'));
-    await maker.types('share', 'accept', feed.file, '--into', scene.at('mill-again.csv'));
+    await maker.cli('share', 'accept', feed.file, '--into', scene.at('mill-again.csv'));
     await send(3);
     await expect.poll(() => valuesIn('mill-again.csv'), soon).toEqual([...threeHours, '23,3']);
   });
@@ -232,17 +232,17 @@ describe('a sealed share', () => {
     const invited = await invite(owner, datasetId, 'Late', '--original');
     await owner.stop();
     owner = await scene.withPhraseOf(owner, 'owner-again');
-    expect(await owner.types('identity', 'restore')).toMatchObject({ missing: [] });
+    expect(await owner.cli('identity', 'restore')).toMatchObject({ missing: [] });
     await owner.start();
     await deliver(owner, invited);
 
     const { datasetId: restoredId } = await owner.share(invited.shareId);
-    await maker.types('purchase', 'save', await deliver(owner, await invite(owner, restoredId, 'Again', '--original')), scene.at('again'));
+    await maker.cli('purchase', 'save', await deliver(owner, await invite(owner, restoredId, 'Again', '--original')), scene.at('again'));
     expect(readFileSync(scene.at('again'), 'utf8')).toBe(readFileSync(file, 'utf8'));
     const { error } = await owner.tries('catalogue', 'add', restoredId, '--price', '1');
     expect(error).toMatchObject({ code: 'DATASET_SEALED', remedy: expect.stringContaining('cut a part') });
-    const part = await owner.types('dataset', 'cut', restoredId);
-    const { link } = await owner.types('catalogue', 'add', part.datasetId, '--price', '1', '--check-on-delivery', '--accept-unsealed');
-    expect(await maker.types('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
+    const part = await owner.cli('dataset', 'cut', restoredId);
+    const { link } = await owner.cli('catalogue', 'add', part.datasetId, '--price', '1', '--check-on-delivery', '--accept-unsealed');
+    expect(await maker.cli('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
   });
 });

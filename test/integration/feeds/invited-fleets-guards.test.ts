@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { catalogueSources } from '../../../core/services/member/home/storage-nodes.ts';
 import { mailboxOf } from '../../../core/services/member/market/fleet-letters.ts';
 import { mailboxId, sendLetter } from '../../../core/services/member/market/mailboxes.ts';
@@ -46,16 +46,16 @@ let code: string;
 
 const fileOf = (name: string) => scene.at('out', `${name}.vouchsafe-invitation`);
 const fleetIn = (name: string) => readFleetInvitation(readFileSync(fileOf(name), 'utf8')).fleet;
-const invite = (...words: string[]) => maker.types('fleet', 'invite', 'presses', ...words, '--machines', '1', '--out', scene.at('out'));
+const invite = (...args: string[]) => maker.cli('fleet', 'invite', 'presses', ...args, '--machines', '1', '--out', scene.at('out'));
 const customer = async (name: string) =>
-  (await maker.types('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
+  (await maker.cli('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
 const supply = (machine: string, ...options: string[]) => supplyAs('Acme', machine, ...options);
 const supplyAs = (name: string, machine: string, ...options: string[]) =>
-  acme.types('fleet', 'supply', fileOf(name), '--source', 'hall', '--machine', machine, '--columns', 'press.t=heat', '--yes', ...options);
+  acme.cli('fleet', 'supply', fileOf(name), '--source', 'hall', '--machine', machine, '--columns', 'press.t=heat', '--yes', ...options);
 
-async function inHome<Result>({ home }: Person, work: (participant: Participant) => Promise<Result>): Promise<Result> {
-  const participant = await openParticipant({ home, lock });
-  return work(participant).finally(() => participant.close());
+async function inHome<Result>({ home }: Person, work: (openHome: OpenHome) => Promise<Result>): Promise<Result> {
+  const openHome = await unlockMemberHome({ home, lock });
+  return work(openHome).finally(() => openHome.close());
 }
 
 /** Keeps one program open for all calls of `work`. Each typed command is a restart. */
@@ -97,7 +97,7 @@ async function crashMaker(after: string, before: string): Promise<void> {
 
 const sharesOfMaker = async (listingId: string) =>
   (await inHome(maker, invitationRecords)).filter(({ share }) => share.listingId === listingId);
-const isInFleet = async (machine: string) => JSON.stringify(await maker.types('fleet', 'show', 'presses')).includes(machine);
+const isInFleet = async (machine: string) => JSON.stringify(await maker.cli('fleet', 'show', 'presses')).includes(machine);
 
 beforeAll(async () => {
   scene = await startShareScene();
@@ -105,15 +105,15 @@ beforeAll(async () => {
   acme = await scene.member('acme');
   eve = await scene.member('eve');
   writeFileSync(scene.at('presses.json'), template);
-  await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
+  await maker.cli('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
   ({ code } = await invite('Acme', 'Eve'));
 
   await acme.start();
   const port = await freePortsInARow(1);
-  const { token } = await acme.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
+  const { token } = await acme.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
   await sendLines({ port, token }, `press t=20 ${Math.floor(Date.now() / 1000) - 7200}`);
   await acme.stop();
-  await acme.types('fleet', 'supply', fileOf('Acme'), '--code', code);
+  await acme.cli('fleet', 'supply', fileOf('Acme'), '--code', code);
   await customer('Acme');
 });
 afterAll(() => scene.end());
@@ -128,15 +128,15 @@ test('a mailbox letter that cannot be decrypted counts as a second use of the in
 test("the maker looks up no more fake listings than the customer's machine limit allows", async () => {
   await inHome(eve, async (home) => {
     const hex = (length: number) => toHex(home.random.bytes(length));
-    const machines = Array.from({ length: 100 }, (_, place): OfferedMachine => {
+    const machines = Array.from({ length: 100 }, (_, index): OfferedMachine => {
       const share = { shareId: hex(8), key: hex(32), listingId: hex(32), secret: hex(32), fromMs: null };
-      return { name: `press${place}`, state: 'running', share, answered: 1, declined: [] };
+      return { name: `press${index}`, state: 'running', share, answered: 1, declined: [] };
     });
     const box = await sealCustomerLetter(home.random, fleetIn('Eve'), home.keysOf(0).account.address, { version: 1, machines });
     await sendLetter(home, 0, mailboxOf(fleetIn('Eve')), box);
   });
   const refusals: string[] = (await customer('Eve')).machines.map(({ refusal }: { refusal: string }) => refusal);
-  expect(['cannot be read', 'limit'].map((words) => refusals.filter((refusal) => refusal.includes(words)).length)).toEqual([1, 99]);
+  expect(['cannot be read', 'limit'].map((command) => refusals.filter((refusal) => refusal.includes(command)).length)).toEqual([1, 99]);
 });
 
 test('a customer must enter the code again if a known maker invites under another name', async () => {
@@ -152,13 +152,13 @@ test('a gateway that was refused as a second use of an invitation continues once
   const gateway = scene.personAt('gateway', passphrase);
   writeFileSync(scene.at('passphrase'), passphrase);
   const creating = ['--name', 'gate', '--coins', '1', '--delegate-passphrase-file', scene.at('passphrase')];
-  await eve.types('delegate', 'create', gateway.home, ...creating);
+  await eve.cli('delegate', 'create', gateway.home, ...creating);
   await makeOpeningCheap(gateway.home, passphrase);
   expect(await gateway.tries('fleet', 'supply', fileOf('Eve'), '--code', code)).toMatchObject({ state: 'taken' });
   const { secondUses } = await customer('Eve');
-  await eve.types('fleet', 'supply', fileOf('Eve'), '--code', code, '--delegate', 'gate', '--out', fileOf('gate'));
+  await eve.cli('fleet', 'supply', fileOf('Eve'), '--code', code, '--delegate', 'gate', '--out', fileOf('gate'));
   expect(await gateway.tries('fleet', 'supply', fileOf('gate'))).toMatchObject({ state: 'bound' });
-  const [{ address }] = (await gateway.types('identity', 'show')).pseudonyms;
+  const [{ address }] = (await gateway.cli('identity', 'show')).pseudonyms;
   expect(secondUses).toContain(address);
   expect((await customer('Eve')).secondUses).toEqual(secondUses.filter((other: string) => other !== address));
 });
@@ -176,9 +176,9 @@ test('machines from a withdrawn invitation do not count towards the limit of the
 
 test('the hours of a pause stay skipped if the machine is supplied again with --past', async () => {
   const { supplyId } = await supply('press');
-  await acme.types('fleet', 'supplied', 'pause', supplyId, 'press');
-  await acme.types('fleet', 'supplied', 'resume', supplyId, 'press');
-  const [earlier] = (await acme.types('fleet', 'supplied', 'end', supplyId, 'press')).machines;
+  await acme.cli('fleet', 'supplied', 'pause', supplyId, 'press');
+  await acme.cli('fleet', 'supplied', 'resume', supplyId, 'press');
+  const [earlier] = (await acme.cli('fleet', 'supplied', 'end', supplyId, 'press')).machines;
   const [later] = (await supply('press', '--past')).machines;
   const listings = (await inHome(acme, storedListings)).map(newestListing);
   const [before, after] = [earlier, later].map(({ listingId }) => listings.find((listing) => listing.listingId === listingId)?.skipped);
@@ -189,7 +189,7 @@ test('the hours of a pause stay skipped if the machine is supplied again with --
 
 test('the plan for --past warns that it includes a pause during which the machine was ended', async () => {
   const { supplyId } = await supply('press');
-  for (const step of ['pause', 'end']) await acme.types('fleet', 'supplied', step, supplyId, 'press');
+  for (const step of ['pause', 'end']) await acme.cli('fleet', 'supplied', step, supplyId, 'press');
   const warning = expect.stringContaining('ended during that pause');
   expect((await supply('press', '--dry-run', '--past')).plan.warnings).toContainEqual(warning);
   expect((await supply('press', '--dry-run')).plan.warnings).not.toContainEqual(warning);
@@ -215,7 +215,7 @@ test('withdrawing an invitation ends a machine that had only partly joined', asy
   const [{ listingId }] = (await supplyAs('Halfway', 'mill')).machines;
   await crashMaker('invitation-', 'customer-');
   expect(await sharesOfMaker(listingId)).toHaveLength(1);
-  await maker.types('fleet', 'withdraw', 'presses', 'Halfway');
+  await maker.cli('fleet', 'withdraw', 'presses', 'Halfway');
   expect(await sharesOfMaker(listingId)).toEqual([]);
 });
 
@@ -223,7 +223,7 @@ test('a machine that is removed after it partly joined stays out of the fleet', 
   await invite('Removed');
   await supplyAs('Removed', 'saw');
   await crashMaker('fleet-', '');
-  await maker.types('fleet', 'remove', 'presses', 'Removed/saw');
+  await maker.cli('fleet', 'remove', 'presses', 'Removed/saw');
   expect((await customer('Removed')).machines).toMatchObject([{ state: 'removed' }]);
   expect(await isInFleet('Removed/saw')).toBe(false);
 });
@@ -233,7 +233,7 @@ test('a machine that is removed after its invitation was withdrawn stays removed
   await supplyAs('Again', 'drill');
   await customer('Again');
   await invite('Again', '--again');
-  await maker.types('fleet', 'remove', 'presses', 'Again/drill');
+  await maker.cli('fleet', 'remove', 'presses', 'Again/drill');
   await supplyAs('Again', 'drill');
   expect((await customer('Again')).machines).toMatchObject([{ state: 'removed' }]);
 });
@@ -261,13 +261,13 @@ test('replayed mailbox letters do not restore an ended machine, an earlier limit
   }
 
   const machines = [{ state: 'ended' }];
-  await acme.types('fleet', 'supplied', 'end', supplyId, 'oven');
+  await acme.cli('fleet', 'supplied', 'end', supplyId, 'oven');
   await expectLasting(maker, readAsMaker, { state: 'bound', machines, obstacle: null });
-  await maker.types('fleet', 'invite', 'presses', 'Replay', '--machines', '2', '--out', scene.at('out'));
+  await maker.cli('fleet', 'invite', 'presses', 'Replay', '--machines', '2', '--out', scene.at('out'));
   await expectLasting(acme, readAsCustomer, { machinesMax: 2, machines, obstacle: null });
 
   await supplyAs('Replay', 'oven');
-  await maker.types('fleet', 'withdraw', 'presses', 'Replay');
+  await maker.cli('fleet', 'withdraw', 'presses', 'Replay');
   await expectLasting(acme, readAsCustomer, { state: 'withdrawn', machines, obstacle: null });
   await expectLasting(maker, readAsMaker, { state: 'withdrawn', machines, obstacle: null });
   serveOldLetters();
@@ -282,7 +282,7 @@ test("a listing that the operator forged in the customer's name adds no machine 
   const stored = await inHome(acme, (home) => requireListing(home, listingId));
   const { listing, signed } = stored.versions.at(-1) as (typeof stored.versions)[number];
   const { signature } = await inHome(eve, (home) =>
-    signListing(home.random, home.keysOf(0).account, catalogueSources(home, 0).place, saltOf(stored), listing),
+    signListing(home.random, home.keysOf(0).account, catalogueSources(home, 0).deployment, saltOf(stored), listing),
   );
   const replace = (from: string, to: string) =>
     atStorageNodes('UPDATE listing_version SET signed = replace(signed, ?, ?) WHERE listing_id = ?', from, to, listingId);
@@ -301,15 +301,15 @@ test("a request that the operator forged in the maker's name gets no readings, e
   // Only with the share's secrets can Eve publish a request on which the market would accept an offer.
   const [accepted] = await sharesOfMaker(listingId);
   writeFileSync(scene.at('stolen.vouchsafe-share'), invitationText((accepted as NonNullable<typeof accepted>).share, scene.networkFile));
-  await eve.types('share', 'accept', scene.at('stolen.vouchsafe-share'));
+  await eve.cli('share', 'accept', scene.at('stolen.vouchsafe-share'));
   const requests = (await readChain(eve, (tables) => tables.requests({}).items)).filter(
     ({ words }) => orderIn(words)?.listing === listingId,
   );
   const ofMaker = requests.find(({ buyer }) => buyer === fleetIn('Chain').maker) as IndexedRequest;
   const ofEve = requests.find((request) => request !== ofMaker) as IndexedRequest;
   const { requestId, requirementHash, price, deadline } = ofEve;
-  const showAs = (buyer: string, words: string) =>
-    forgeEvents(scene, ['Published', requestId, buyer, requirementHash, [price, deadline, 0, false], words]);
+  const showAs = (buyer: string, command: string) =>
+    forgeEvents(scene, ['Published', requestId, buyer, requirementHash, [price, deadline, 0, false], command]);
   const sealKeyOf = ({ words }: IndexedRequest) => orderIn(words)?.share?.seal?.key as string;
   const offeredFor = async () => {
     const offers = await readChain(eve, (tables) => tables.offers({}).items);
@@ -318,9 +318,9 @@ test("a request that the operator forged in the maker's name gets no readings, e
 
   await showAs(ofMaker.buyer, ofMaker.words.replace(sealKeyOf(ofMaker), sealKeyOf(ofEve)));
   await acme.start();
-  await acme.types('feed', 'change', listingId, '--grace', '1s');
+  await acme.cli('feed', 'change', listingId, '--grace', '1s');
   await expect
-    .poll(() => acme.types('feed', 'show', listingId), patiently)
+    .poll(() => acme.cli('feed', 'show', listingId), patiently)
     .toMatchObject({
       subscribers: [{ buyer: ofMaker.buyer, state: 'refused', openOffers: 0 }],
       periods: expect.arrayContaining([expect.objectContaining({ state: 'waiting' })]),

@@ -33,10 +33,10 @@ let code: string;
 const sources = new Map<Person, InfluxSource>();
 
 const fileOf = (name: string) => scene.at('out', `${name}.vouchsafe-invitation`);
-const invite = (...words: string[]) => maker.types('fleet', 'invite', 'presses', ...words, '--out', scene.at('out'));
-const supplied = async (person: Person) => (await person.types('fleet', 'supplied', 'list'))[0];
+const invite = (...args: string[]) => maker.cli('fleet', 'invite', 'presses', ...args, '--out', scene.at('out'));
+const supplied = async (person: Person) => (await person.cli('fleet', 'supplied', 'list'))[0];
 const customer = async (name: string) =>
-  (await maker.types('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
+  (await maker.cli('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
 
 const send = (person: Person, hour: number, ...lines: string[]) =>
   sendLines(sources.get(person) as InfluxSource, lines.map((line) => `${line} ${(firstHour + hour) * 3600}`).join('\n'));
@@ -44,14 +44,14 @@ const send = (person: Person, hour: number, ...lines: string[]) =>
 async function connect(person: Person): Promise<void> {
   await person.start();
   const port = await freePortsInARow(1);
-  sources.set(person, { port, token: (await person.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token });
+  sources.set(person, { port, token: (await person.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token });
 }
 
 /** Supplies machines with their past hours. Their periods then close without the usual minute of grace. */
 async function supply(person: Person, invitation: string, ...options: string[]) {
-  const view = await person.types('fleet', 'supply', invitation, '--source', 'hall', '--past', '--yes', ...options);
-  for (const { feed, state } of view.machines) if (state === 'running') await person.types('feed', 'change', feed, '--grace', '1s');
-  await maker.types('fleet', 'customers', 'presses');
+  const view = await person.cli('fleet', 'supply', invitation, '--source', 'hall', '--past', '--yes', ...options);
+  for (const { feed, state } of view.machines) if (state === 'running') await person.cli('feed', 'change', feed, '--grace', '1s');
+  await maker.cli('fleet', 'customers', 'presses');
   return view;
 }
 
@@ -85,12 +85,12 @@ afterAll(() => scene.end());
 test('inviting a list of customers writes one invitation each, and repeating the command changes no file', async () => {
   writeFileSync(scene.at('presses.json'), templateText(template));
   writeFileSync(scene.at('customers.csv'), 'name\nAcme\nBirch\n../a:b\n../A?b\n');
-  await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
-  const words = ['--list', scene.at('customers.csv'), '--network-home', scene.at('network'), '--machines', '2', '--licence', 'CC-BY-4.0'];
-  ({ code } = await invite(...words));
+  await maker.cli('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
+  const args = ['--list', scene.at('customers.csv'), '--network-home', scene.at('network'), '--machines', '2', '--licence', 'CC-BY-4.0'];
+  ({ code } = await invite(...args));
   expect(readdirSync(scene.at('out')).sort()).toEqual(['Acme', 'Birch', '_A_b-2', '_a_b'].map((name) => `${name}.vouchsafe-invitation`));
   const file = readFileSync(fileOf('Acme'), 'utf8');
-  expect((await invite(...words)).invitations).toMatchObject(Array(4).fill({ state: 'invited', isNew: false, code }));
+  expect((await invite(...args)).invitations).toMatchObject(Array(4).fill({ state: 'invited', isNew: false, code }));
   expect(readFileSync(fileOf('Acme'), 'utf8')).toBe(file);
 });
 
@@ -98,7 +98,7 @@ test("a newcomer enters the maker's code once, and its machines deliver in °C, 
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject(failure('INVITATION_CODE_NEEDED'));
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'), '--code', '1234')).toMatchObject(failure('INVITATION_CODE_DIFFERS'));
   expect(existsSync(acme.home)).toBe(false);
-  expect(await acme.types('fleet', 'supply', fileOf('Acme'), '--code', code)).toMatchObject({
+  expect(await acme.cli('fleet', 'supply', fileOf('Acme'), '--code', code)).toMatchObject({
     state: 'waiting',
     phrase: expect.any(String),
   });
@@ -109,11 +109,11 @@ test("a newcomer enters the maker's code once, and its machines deliver in °C, 
 
   const first = ['--machine', 'press1', '--columns', 'press1.t=heat', 'press1.p=oil', '--unit', 'heat=°F', 'oil=bar'];
   const asked = ['fleet', 'supply', 'presses', '--source', 'hall', ...first];
-  const { plan } = await acme.types(...asked, '--dry-run');
+  const { plan } = await acme.cli(...asked, '--dry-run');
   expect(Date.parse(plan.from)).toBeGreaterThanOrEqual((firstHour + 10) * HOUR_MS);
   expect(plan.warnings).toContainEqual(expect.stringContaining('°F'));
   expect(await acme.tries(...asked)).toMatchObject(failure('ANSWER_NEEDED'));
-  expect(await acme.types('feed', 'list')).toEqual([]);
+  expect(await acme.cli('feed', 'list')).toEqual([]);
 
   await supply(acme, fileOf('Acme'), ...first, '--machine', 'press2');
   const third = ['fleet', 'supply', 'presses', '--source', 'hall', '--machine', 'press3', '--yes'];
@@ -123,7 +123,7 @@ test("a newcomer enters the maker's code once, and its machines deliver in °C, 
 
 test("a member's gateway supplies another machine named press1, which lacks the optional sensor", async () => {
   writeFileSync(scene.at('passphrase'), 'the passphrase of a gateway');
-  await birch.types(
+  await birch.cli(
     'delegate',
     'create',
     gateway.home,
@@ -137,12 +137,12 @@ test("a member's gateway supplies another machine named press1, which lacks the 
   await makeOpeningCheap(gateway.home, 'the passphrase of a gateway');
   const signing = ['fleet', 'supply', fileOf('Birch'), '--delegate', 'gate', '--out', fileOf('gate')];
   expect(await birch.tries(...signing)).toMatchObject(failure('INVITATION_CODE_NEEDED'));
-  await birch.types(...signing, '--code', code);
+  await birch.cli(...signing, '--code', code);
   await connect(gateway);
   await send(gateway, 0, 'press1 heat=40,speed=5');
   await supply(gateway, fileOf('gate'), '--machine', 'press1', '--columns', 'press1.heat=heat', '--unit', 'heat=°C', '--without', 'oil');
   await expect.poll(rows, patiently).toContain('Birch/press1 0 40 - - met');
-  const [{ address }] = (await birch.types('identity', 'show')).pseudonyms;
+  const [{ address }] = (await birch.cli('identity', 'show')).pseudonyms;
   expect(await customer('Birch')).toMatchObject({ bound: address, machines: [{ state: 'running', declined: ['oil'] }] });
 });
 
@@ -153,21 +153,21 @@ test('a second use of an invitation is shown to the maker and the customer, and 
 });
 
 test('a new column is sent only by customers who agree to it', async () => {
-  await maker.types('fleet', 'change', 'presses', '--add-column', 'speed');
+  await maker.cli('fleet', 'change', 'presses', '--add-column', 'speed');
   expect((await customer('Birch')).machines).toMatchObject([{ unanswered: ['speed'] }]);
   expect((await supplied(gateway)).machines).toMatchObject([{ unanswered: ['speed'] }]);
-  await acme.types('fleet', 'supplied', 'answer', 'presses', '--columns', 'press1.rpm=speed', '--yes');
+  await acme.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press1.rpm=speed', '--yes');
   await Promise.all([send(acme, 2, 'press2 t=50,p=3,rpm=8'), send(gateway, 2, 'press1 heat=41,speed=5')]);
   await expect.poll(rows, patiently).toEqual(expect.arrayContaining(['Acme/press2 2 10 3 8 met', 'Birch/press1 2 41 - - met']));
-  await gateway.types('fleet', 'supplied', 'answer', 'presses', '--without', 'speed');
+  await gateway.cli('fleet', 'supplied', 'answer', 'presses', '--without', 'speed');
   expect((await customer('Birch')).machines).toMatchObject([{ declined: ['oil', 'speed'], unanswered: [] }]);
 });
 
 test('the maker sees that a machine is paused or ended, and an ended machine continues when it is supplied again', async () => {
-  await acme.types('fleet', 'supplied', 'pause', 'presses', 'press1');
-  await acme.types('fleet', 'supplied', 'end', 'presses', 'press2');
+  await acme.cli('fleet', 'supplied', 'pause', 'presses', 'press1');
+  await acme.cli('fleet', 'supplied', 'end', 'presses', 'press2');
   expect((await customer('Acme')).machines).toMatchObject([{ state: 'paused' }, { state: 'ended' }]);
-  await acme.types('fleet', 'supplied', 'resume', 'presses', '--all');
+  await acme.cli('fleet', 'supplied', 'resume', 'presses', '--all');
   await send(acme, 3, 'press2 t=59,p=3,rpm=9');
   await supply(acme, 'presses', '--machine', 'press2');
   await expect.poll(rows, patiently).toContain('Acme/press2 3 15 3 9 met');
@@ -175,26 +175,23 @@ test('the maker sees that a machine is paused or ended, and an ended machine con
 });
 
 test('a removed machine stays out until the maker admits it again', async () => {
-  await maker.types('fleet', 'remove', 'presses', 'Birch/press1');
+  await maker.cli('fleet', 'remove', 'presses', 'Birch/press1');
   expect((await customer('Birch')).machines).toMatchObject([{ state: 'removed' }]);
   expect((await supplied(gateway)).machines).toMatchObject([{ hasJoined: false, refusal: expect.stringContaining('removed') }]);
-  expect((await maker.types('fleet', 'readmit', 'presses', 'Birch/press1')).machines).toMatchObject([{ state: 'running' }]);
+  expect((await maker.cli('fleet', 'readmit', 'presses', 'Birch/press1')).machines).toMatchObject([{ state: 'running' }]);
 });
 
 test('one step confirms all machines of a restored home', async () => {
   // No backup holds this file.
   rmSync(scene.at('acme', 'share-epoch'));
   expect((await supplied(acme)).machines).toMatchObject([{ state: 'restored' }, { state: 'restored' }]);
-  expect((await acme.types('fleet', 'supplied', 'confirm', 'presses')).machines).toMatchObject([
-    { state: 'running' },
-    { state: 'running' },
-  ]);
+  expect((await acme.cli('fleet', 'supplied', 'confirm', 'presses')).machines).toMatchObject([{ state: 'running' }, { state: 'running' }]);
 });
 
 test("withdrawing an invitation ends the customer's shares, and a new invitation continues its machines", async () => {
-  expect(await maker.types('fleet', 'withdraw', 'presses', 'acme')).toMatchObject({ state: 'withdrawn' });
+  expect(await maker.cli('fleet', 'withdraw', 'presses', 'acme')).toMatchObject({ state: 'withdrawn' });
   expect(await supplied(acme)).toMatchObject({ state: 'withdrawn', machines: [{ state: 'ended' }, { state: 'ended' }] });
-  expect(await acme.types('feed', 'list')).toMatchObject(Array(3).fill({ state: 'ended' }));
+  expect(await acme.cli('feed', 'list')).toMatchObject(Array(3).fill({ state: 'ended' }));
   expect((await invite('Acme')).invitations).toMatchObject([{ state: 'withdrawn', file: null }]);
 
   expect((await invite('Acme', '--again')).invitations).toMatchObject([{ state: 'invited', file: fileOf('Acme'), isNew: true }]);
@@ -203,5 +200,5 @@ test("withdrawing an invitation ends the customer's shares, and a new invitation
     state: 'bound',
     machines: [{ machine: 'Acme/press1', state: 'running' }, { state: 'ended' }],
   });
-  expect((await maker.types('fleet', 'show', 'presses')).machineCount).toBe(3);
+  expect((await maker.cli('fleet', 'show', 'presses')).machineCount).toBe(3);
 });

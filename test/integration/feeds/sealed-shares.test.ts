@@ -3,8 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
 import { type MessageKey, messageKeyFrom } from '../../../core/crypto/message-box.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { columnsHash, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
 import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { innerKeyOf, openInnerKey, partnerKeyOf } from '../../../core/sharing/seal/keys.ts';
@@ -22,17 +22,17 @@ let scene: ShareScene;
 let plant: Person;
 let maker: Person;
 let lab: Person;
-let spy: Participant;
+let spy: OpenHome;
 let operator: Awaited<ReturnType<typeof curiousOperator>>;
 let source: InfluxSource;
 let feedId: Hex;
-let owner: ReturnType<Participant['keysOf']>;
-let labKeys: ReturnType<Participant['keysOf']>;
+let owner: ReturnType<OpenHome['keysOf']>;
+let labKeys: ReturnType<OpenHome['keysOf']>;
 
 async function keysOf({ home }: Person) {
-  const participant = await openParticipant({ home, lock });
-  const keys = participant.keysOf(0);
-  await participant.close();
+  const openHome = await unlockMemberHome({ home, lock });
+  const keys = openHome.keysOf(0);
+  await openHome.close();
   return keys;
 }
 
@@ -41,7 +41,7 @@ beforeAll(async () => {
   plant = await scene.member('plant');
   maker = await scene.member('maker');
   lab = await scene.member('lab', 'Lab Ltd');
-  spy = await openParticipant({ home: (await scene.member('spy')).home, lock });
+  spy = await unlockMemberHome({ home: (await scene.member('spy')).home, lock });
   operator = await curiousOperator(scene.at('network'), lock, spy);
   owner = await keysOf(plant);
   labKeys = await keysOf(lab);
@@ -54,7 +54,7 @@ afterAll(async () => {
 });
 
 async function share(data: string, partner: Person, name: string, ...options: string[]) {
-  const { shareId, listingId, file } = await plant.types(
+  const { shareId, listingId, file } = await plant.cli(
     'share',
     'add',
     data,
@@ -65,15 +65,15 @@ async function share(data: string, partner: Person, name: string, ...options: st
     ...options,
   );
   const table = scene.at(`${name}.csv`);
-  const { code } = await partner.types('share', 'accept', file, '--into', table);
+  const { code } = await partner.cli('share', 'accept', file, '--into', table);
   return { shareId, listingId, table, code };
 }
 
 async function shareDataset(title: string, name: string, ...options: string[]) {
   const file = scene.at(`${title}.csv`);
   writeFileSync(file, `time,${title} (kPa)\n2026-01-01T00:00:00Z,1.1234567890123456\n2026-01-02T00:00:00Z,2000.5\n`);
-  const shared = await share((await plant.types('dataset', 'import', file)).datasetId, maker, name, ...options);
-  await plant.types('share', 'confirm', name, '--code', shared.code);
+  const shared = await share((await plant.cli('dataset', 'import', file)).datasetId, maker, name, ...options);
+  await plant.cli('share', 'confirm', name, '--code', shared.code);
   await expect.poll(() => rowsIn(shared.table), patiently).toHaveLength(2);
   const [offer] = await offersOf(shared.listingId);
   return { ...shared, offer: offer as NonNullable<typeof offer> };
@@ -124,8 +124,8 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
   expect((await plant.share(shareId)).readers).toEqual({ level: 'partners', text: 'Only you and Maker can read this.' });
   expect(await maker.share(shareId)).toMatchObject({ sealed: true, readers: { level: 'partners' } });
 
-  const sold = await plant.types('offer', 'protection', String(offer.offerId), '--check');
-  const bought = await maker.types('purchase', 'protection', String(offer.offerId), '--check');
+  const sold = await plant.cli('offer', 'protection', String(offer.offerId), '--check');
+  const bought = await maker.cli('purchase', 'protection', String(offer.offerId), '--check');
   for (const { parties, limits } of [sold, bought]) {
     expect(parties).toContainEqual(expect.objectContaining({ id: 'authorities', sees: 'Issue keys, but cannot open the seal' }));
     expect(limits).toContainEqual(expect.stringContaining('proves only that the data has timestamps'));
@@ -134,20 +134,20 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
 
 test('if a partner is confirmed by name, all sides see that this relies on the authorities until its code is entered', async () => {
   const port = await freePortsInARow(1);
-  source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   for (const hour of [0, 1]) await send(hour);
   const forMaker = await share('press', maker, 'Service');
   const forLab = await share('press', lab, 'Lab');
   feedId = forMaker.listingId;
-  await plant.types('feed', 'change', 'press', '--grace', '1s');
-  await plant.types('share', 'confirm', 'Service', '--code', forMaker.code);
-  await plant.types('share', 'confirm', 'Lab', '--name', 'Lab Ltd');
+  await plant.cli('feed', 'change', 'press', '--grace', '1s');
+  await plant.cli('share', 'confirm', 'Service', '--code', forMaker.code);
+  await plant.cli('share', 'confirm', 'Lab', '--name', 'Lab Ltd');
   const levels = async () => {
     const views = [plant.share(forMaker.shareId), plant.share(forLab.shareId), maker.share(forMaker.shareId), lab.share(forLab.shareId)];
     return (await Promise.all(views)).map(({ readers }) => readers.level);
   };
   expect(await levels()).toEqual(Array(4).fill('vouched'));
-  await plant.types('share', 'confirm', 'Lab', '--code', forLab.code);
+  await plant.cli('share', 'confirm', 'Lab', '--code', forLab.code);
   expect(await levels()).toEqual(Array(4).fill('partners'));
   expect((await plant.share(forLab.shareId)).readers.text).toContain('other partners');
 
@@ -155,12 +155,12 @@ test('if a partner is confirmed by name, all sides see that this relies on the a
   for (const { words } of await offersOf(feedId)) expect(deliveryIn(words)).toMatchObject({ units: [], columns: columnsHash([]) });
   expect(isInTraffic('spindleheat')).toBe(false);
   expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject({ error: { code: 'LISTING_INVALID' } });
-  const promise = ['feed', 'change', 'press', '--between', `${(await plant.types('feed', 'show', 'press')).columns[0].title}=0..9`];
+  const promise = ['feed', 'change', 'press', '--between', `${(await plant.cli('feed', 'show', 'press')).columns[0].title}=0..9`];
   expect(await plant.tries(...promise)).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
 });
 
 test("a replaced enrolment key or an ended partner's keys decrypt no later period, and the judge pays without a check", async () => {
-  await plant.types('share', 'end', 'Lab');
+  await plant.cli('share', 'end', 'Lab');
   const earlier = await offersOf(feedId);
   const partner = earlier.find(({ buyer }) => buyer !== labKeys.account.address)?.buyer as Hex;
   const replaced = messageKeyFrom(spy.random.bytes(32));
@@ -182,6 +182,6 @@ test("a replaced enrolment key or an ended partner's keys decrypt no later perio
   await scene.stopStorageNodes();
   await scene.withOperator((judge) => judge.judge(offerId, true));
   await expect.poll(async () => (await spy.trade.offer(offerId))?.state, patiently).toBe('paid');
-  const { steps } = await plant.types('offer', 'protection', String(offerId));
+  const { steps } = await plant.cli('offer', 'protection', String(offerId));
   expect(steps.at(-1).summary).toContain('without checking the sealed data');
 });

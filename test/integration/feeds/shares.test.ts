@@ -5,7 +5,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { ALLOWANCE_WEI, formatCoins } from '../../../core/base/coins.ts';
 import { pseudonymKeys, storedSeed } from '../../../core/crypto/key-derivation.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { signMandate } from '../../../core/sharing/listings/share-rules.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -43,7 +43,7 @@ let forLab: Shared;
 let priced: Shared;
 
 const share = (data: string, partner: string, ...options: string[]) =>
-  plant.types('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`), ...options);
+  plant.cli('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`), ...options);
 const send = (...hours: number[]) =>
   sendLines(source, hours.map((hour) => `press heat=${hour} ${Date.parse(timeOf(hour)) / 1000}`).join('\n'));
 
@@ -55,7 +55,7 @@ beforeAll(async () => {
   workshop = await scene.member('workshop', undefined, 0n);
   maker = scene.personAt('maker');
   await plant.start();
-  ({ datasetId } = await plant.types('dataset', 'import', writeReadings(scene.at('press.csv'), 60)));
+  ({ datasetId } = await plant.cli('dataset', 'import', writeReadings(scene.at('press.csv'), 60)));
 });
 afterAll(() => scene.end());
 
@@ -75,7 +75,7 @@ test("a newcomer joins with the invitation and the network's code", async () => 
 
   const accept = ['share', 'accept', part.file, '--into', scene.at('part.csv'), '--name', 'Maker', '--network-code'];
   expect(await maker.tries(...accept, '1234')).toMatchObject(failure('NETWORK_CODE_DIFFERS'));
-  const { state, applicationId } = await maker.types(...accept, part.networkCode.toLowerCase());
+  const { state, applicationId } = await maker.cli(...accept, part.networkCode.toLowerCase());
   expect(state).toBe('joining');
   await makeOpeningCheap(maker.home, lock.passphrase);
   await scene.withOperator((operator) => operator.decide(applicationId, 'approve', ''));
@@ -86,18 +86,18 @@ test("a newcomer joins with the invitation and the network's code", async () => 
 
 test('only the confirmed partner gets the chosen rows, without any coins', async () => {
   const link = linkOf(shareIn(part.file));
-  const forwarded = await eve.types('share', 'accept', part.file);
-  await lab.types('catalogue', 'buy', link, '--wait', '0');
+  const forwarded = await eve.cli('share', 'accept', part.file);
+  await lab.cli('catalogue', 'buy', link, '--wait', '0');
   const slots = [{ kind: 'time', claims: [{ fact: 'values', atLeast: '1' }] }];
-  expect(await eve.types('catalogue', 'show', link)).toMatchObject({ preview: null, needsApproval: true, conditions: { slots } });
-  expect(await eve.types('catalogue', 'list')).toEqual([]);
+  expect(await eve.cli('catalogue', 'show', link)).toMatchObject({ preview: null, needsApproval: true, conditions: { slots } });
+  expect(await eve.cli('catalogue', 'list')).toEqual([]);
   for (const wrong of [
     ['--code', '1234'],
     ['--name', 'Lab Ltd'],
   ])
     expect(await plant.tries('share', 'confirm', 'Maker', ...wrong)).toMatchObject(failure('SHARE_PARTNER_UNKNOWN'));
 
-  await plant.types('share', 'confirm', 'Maker', '--code', (await maker.share(part.shareId)).code);
+  await plant.cli('share', 'confirm', 'Maker', '--code', (await maker.share(part.shareId)).code);
   await expect.poll(() => rowsIn(scene.at('part.csv')), patiently).toHaveLength(30);
   expect(rowsIn(scene.at('part.csv'))[0]).toContain('00:10:00');
   const { attempts, ...view } = await plant.share(part.shareId);
@@ -106,40 +106,40 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   expect(attempts).toContainEqual(expect.objectContaining({ name: 'Lab Ltd', canBeConfirmed: false }));
   expect(await plant.tries('share', 'confirm', 'Maker', '--code', forwarded.code)).toMatchObject(failure('SHARE_CONFIRMED'));
   expect(await plant.tries('catalogue', 'approve', link, attempts[0].address)).toMatchObject(failure('LISTING_IS_SHARED'));
-  const [{ requestId }] = await eve.types('catalogue', 'orders');
-  const sold = (await eve.types('catalogue', 'show', link)).datasetId;
+  const [{ requestId }] = await eve.cli('catalogue', 'orders');
+  const sold = (await eve.cli('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
-  await plant.types('dataset', 'publish', datasetId, '--accept-unsealed');
+  await plant.cli('dataset', 'publish', datasetId, '--accept-unsealed');
   expect(await plant.tries('offer', 'make', requestId, datasetId)).toMatchObject(failure('OFFER_FOR_SHARE'));
-  expect(await eve.types('request', 'offers', requestId)).toEqual([]);
+  expect(await eve.cli('request', 'offers', requestId)).toEqual([]);
 });
 
 test("both sides see each other's names, and the holder of a forwarded invitation is told that it gets no data", async () => {
   const { partner } = await plant.share(part.shareId);
-  const people: { name: string | null }[] = await plant.types('people', 'list');
+  const people: { name: string | null }[] = await plant.cli('people', 'list');
   expect(people.filter(({ name }) => name !== null)).toMatchObject([{ address: partner, name: 'Maker' }]);
   expect((await plant.run('history', 'list')).output).toContain('with "Maker"');
 
   const { owner } = await maker.share(part.shareId);
   expect((await maker.run('share', 'list')).output).toContain(`from "plant" (unconfirmed), ${owner}`);
-  expect(await maker.types('people', 'list', '--search', 'plant')).toMatchObject([{ name: null, unconfirmedName: 'plant' }]);
-  await maker.types('people', 'name', owner, 'North');
+  expect(await maker.cli('people', 'list', '--search', 'plant')).toMatchObject([{ name: null, unconfirmedName: 'plant' }]);
+  await maker.cli('people', 'name', owner, 'North');
   expect((await maker.run('purchase', 'received')).output).toContain('Recorded by "North"');
 
   const { output } = await eve.run('share', 'accept', part.file, '--wait', '600');
   expect(output).toContain('The owner has confirmed somebody else for this invitation, so you get no data.');
   expect(output).not.toMatch(/code|leave this running/);
-  expect(await eve.types('catalogue', 'orders')).toMatchObject([{ reason: expect.stringContaining('somebody else') }]);
+  expect(await eve.cli('catalogue', 'orders')).toMatchObject([{ reason: expect.stringContaining('somebody else') }]);
 });
 
 test('a partner gets only whole periods within the shared time range, even if it edits the range in the invitation', async () => {
   const port = await freePortsInARow(1);
-  source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await plant.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
   await send(0, 1, 2);
   forMaker = await share('press', 'Service', '--from', timeOf(0.5), '--until', timeOf(2.5));
-  await plant.types('feed', 'change', 'press', '--grace', '1s');
+  await plant.cli('feed', 'change', 'press', '--grace', '1s');
   expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject(failure('LISTING_INVALID'));
-  const { code } = await maker.types(
+  const { code } = await maker.cli(
     'share',
     'accept',
     edited(forMaker.file, { fromMs: null, untilMs: null }),
@@ -148,12 +148,12 @@ test('a partner gets only whole periods within the shared time range, even if it
     '--keep-days',
     '30',
   );
-  await plant.types('share', 'confirm', 'Service', '--code', code);
+  await plant.cli('share', 'confirm', 'Service', '--code', code);
   await expect.poll(() => rowsIn(scene.at('feed.csv')), patiently).toHaveLength(1);
-  expect(await eve.types('catalogue', 'show', linkOf(shareIn(forMaker.file)))).toMatchObject({ preview: null });
-  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: 30 }]);
-  await maker.types('share', 'accept', forMaker.file, '--no-keep-days');
-  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: null, into: scene.at('feed.csv') }]);
+  expect(await eve.cli('catalogue', 'show', linkOf(shareIn(forMaker.file)))).toMatchObject({ preview: null });
+  expect(await maker.cli('subscription', 'list')).toMatchObject([{ keepDays: 30 }]);
+  await maker.cli('share', 'accept', forMaker.file, '--no-keep-days');
+  expect(await maker.cli('subscription', 'list')).toMatchObject([{ keepDays: null, into: scene.at('feed.csv') }]);
 });
 
 test('a named partner signs for its delegate, and nobody else can use or replace that signature', async () => {
@@ -165,25 +165,25 @@ test('a named partner signs for its delegate, and nobody else can use or replace
     passphrase: `${lock.passphrase}\n${passphrase}`,
   });
   await makeOpeningCheap(gateway.home, passphrase);
-  const { file } = await lab.types('share', 'accept', forLab.file, '--delegate', 'gateway', '--out', scene.at('signed'));
+  const { file } = await lab.cli('share', 'accept', forLab.file, '--delegate', 'gateway', '--out', scene.at('signed'));
   const { key, mandate } = shareIn(file);
   const stranger = pseudonymKeys(storedSeed(seededRandom('stranger').bytes(64)), 0).account;
   const forgedFor = (delegate: Hex) => edited(file, { mandate: { delegate, signature: signMandate(stranger, key, delegate) } });
   expect(await gateway.tries('share', 'accept', forgedFor(mandate?.delegate as Hex))).toMatchObject(failure('INVITATION_FALSE'));
-  await gateway.types('share', 'accept', file);
-  const [{ address }] = (await lab.types('identity', 'show')).pseudonyms;
+  await gateway.cli('share', 'accept', file);
+  const [{ address }] = (await lab.cli('identity', 'show')).pseudonyms;
   expect(await lab.tries('share', 'accept', forgedFor(address))).toMatchObject(failure('INVITATION_FALSE'));
   expect(await eve.tries('share', 'accept', file)).toMatchObject(failure('INVITATION_OF_DELEGATE'));
-  await eve.types('share', 'accept', forLab.file);
-  await lab.types('share', 'accept', forLab.file, '--pseudonym', '1');
+  await eve.cli('share', 'accept', forLab.file);
+  await lab.cli('share', 'accept', forLab.file, '--pseudonym', '1');
 
-  expect(await plant.types('share', 'confirm', 'Lab', '--name', 'Lab Ltd')).toMatchObject({ partnerName: 'Lab Ltd', attempts: [{}, {}] });
+  expect(await plant.cli('share', 'confirm', 'Lab', '--name', 'Lab Ltd')).toMatchObject({ partnerName: 'Lab Ltd', attempts: [{}, {}] });
   await expect
-    .poll(() => plant.types('feed', 'show', 'press'), patiently)
+    .poll(() => plant.cli('feed', 'show', 'press'), patiently)
     .toMatchObject({
       subscribers: [{ paid: 1, openOffers: 0 }, { state: 'admitted', openOffers: 1 }, { state: 'refused' }, { state: 'refused' }],
     });
-  expect(await plant.types('people', 'list', '--search', 'Lab')).toContainEqual(
+  expect(await plant.cli('people', 'list', '--search', 'Lab')).toContainEqual(
     expect.objectContaining({ address: mandate?.delegate, name: 'Lab' }),
   );
   expect(await eve.share(forLab.shareId)).toMatchObject({ delivery: { state: 'blocked', cause: 'other-partner' } });
@@ -196,23 +196,23 @@ test("a share with a price needs the partner's consent, even if the invitation w
     price: '2',
     code: null,
   });
-  const { code } = await lab.types('share', 'accept', priced.file, '--price', '2');
-  await plant.types('share', 'confirm', 'Priced', '--code', code);
-  await expect.poll(() => plant.types('offer', 'list'), patiently).toContainEqual(expect.objectContaining({ datasetId, state: 'open' }));
+  const { code } = await lab.cli('share', 'accept', priced.file, '--price', '2');
+  await plant.cli('share', 'confirm', 'Priced', '--code', code);
+  await expect.poll(() => plant.cli('offer', 'list'), patiently).toContainEqual(expect.objectContaining({ datasetId, state: 'open' }));
   await expect.poll(() => plant.share(priced.shareId), patiently).toMatchObject({ delivery: { state: 'waiting', cause: 'partner' } });
 });
 
 test('ending a share takes back its open offers, notifies the partner, and does not affect other partners', async () => {
   await plant.stop();
   await saveBackup(await openForBackup(plant.home, lock), scene.at('backup'), lock.passphrase, { cost: lock.cost });
-  expect(await plant.types('share', 'end', 'Priced')).toMatchObject({ state: 'ended', delivered: 0, openOffers: 0 });
+  expect(await plant.cli('share', 'end', 'Priced')).toMatchObject({ state: 'ended', delivered: 0, openOffers: 0 });
   expect(await lab.tries('share', 'accept', priced.file)).toMatchObject({ state: 'ended', delivered: 0, obstacle: null });
-  expect(await plant.types('share', 'end', 'Service')).toMatchObject({
+  expect(await plant.cli('share', 'end', 'Service')).toMatchObject({
     state: 'ended',
     stretches: [{ from: timeOf(1), until: timeOf(2) }],
   });
   expect(await maker.share(forMaker.shareId)).toMatchObject({ state: 'ended', delivered: 1 });
-  await expect.poll(() => maker.types('subscription', 'list'), patiently).toMatchObject([{ state: 'stopped' }]);
+  await expect.poll(() => maker.cli('subscription', 'list'), patiently).toMatchObject([{ state: 'stopped' }]);
   expect(await plant.share(forLab.shareId)).toMatchObject({ state: 'active', openOffers: 1 });
 });
 
@@ -222,7 +222,7 @@ test('a restored backup delivers nothing until the owner confirms again, and rev
   expect(await plant.tries('share', 'confirm', 'Service', '--again')).toMatchObject(failure('SHARE_ENDED'));
   await plant.start();
   await expect.poll(() => plant.share(forLab.shareId), patiently).toMatchObject({ state: 'restored', openOffers: 0 });
-  await plant.types('share', 'confirm', 'Lab', '--again');
+  await plant.cli('share', 'confirm', 'Lab', '--again');
   await gateway.start();
   await expect.poll(() => gateway.share(forLab.shareId), patiently).toMatchObject({ state: 'receiving', delivered: 1 });
   await expect.poll(() => plant.share(forLab.shareId), patiently).toMatchObject({ delivery: { state: 'working', cause: 'flowing' } });
@@ -231,15 +231,15 @@ test('a restored backup delivers nothing until the owner confirms again, and rev
 
 test('after the owner refuses a buyer, an unlisted listing keeps its other buyers, and new pseudonyms need approval', async () => {
   await plant.stop();
-  const { link, listingId } = await plant.types('catalogue', 'add', datasetId, '--price', '0', '--unlisted');
-  const order = (person: Person, ...options: string[]) => person.types('catalogue', 'buy', link, '--wait', '0', ...options);
+  const { link, listingId } = await plant.cli('catalogue', 'add', datasetId, '--price', '0', '--unlisted');
+  const order = (person: Person, ...options: string[]) => person.cli('catalogue', 'buy', link, '--wait', '0', ...options);
   await order(lab);
   const { requestId } = await order(eve);
-  const { buyers } = await plant.types('catalogue', 'show', listingId);
-  await plant.types('catalogue', 'approve', listingId, buyers[1].buyer, '--refuse');
-  await eve.types('catalogue', 'cancel', requestId);
+  const { buyers } = await plant.cli('catalogue', 'show', listingId);
+  await plant.cli('catalogue', 'approve', listingId, buyers[1].buyer, '--refuse');
+  await eve.cli('catalogue', 'cancel', requestId);
   await order(eve, '--pseudonym', '1');
-  expect(await plant.types('catalogue', 'add', datasetId, '--price', '1')).toMatchObject({
+  expect(await plant.cli('catalogue', 'add', datasetId, '--price', '1')).toMatchObject({
     link,
     needsApproval: true,
     buyers: [{ state: 'admitted', isActive: true }, { state: 'refused' }, { state: 'asking' }],
@@ -248,7 +248,7 @@ test('after the owner refuses a buyer, an unlisted listing keeps its other buyer
 
 test('sharing a feed that is on sale creates a separate feed for partners', async () => {
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
-  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
+  expect(await plant.cli('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
     admits: 'link',
     needsApproval: true,
   });
@@ -262,19 +262,7 @@ test('a share of mean values does not reuse a feed of maximum values', async () 
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
-  await plant.types(
-    'feed',
-    'add',
-    'Peaks',
-    '--source',
-    'press',
-    ...means,
-    '--column-take',
-    'heat=max',
-    '--price',
-    '1',
-    '--accept-unsealed',
-  );
+  await plant.cli('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1', '--accept-unsealed');
   const { listingId } = await share('Peaks', 'Maxima');
   expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
   await plant.stop();
@@ -282,24 +270,24 @@ test('a share of mean values does not reuse a feed of maximum values', async () 
 
 test('a restore from the recovery phrase finds the shares of datasets, without their partners', async () => {
   const restored = await scene.withPhraseOf(plant, 'restored');
-  expect(await restored.types('identity', 'restore')).toMatchObject({ missing: [] });
+  expect(await restored.cli('identity', 'restore')).toMatchObject({ missing: [] });
   expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended', sealed: false });
   expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1, sealed: true });
   const { code } = await maker.share(part.shareId);
-  expect(await restored.types('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
+  expect(await restored.cli('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
 });
 
 async function shareFromWorkshop(partner: string, ...options: string[]) {
-  const { datasetId: data } = await workshop.types('dataset', 'import', writeReadings(scene.at(`${partner}.csv`), partner.length));
+  const { datasetId: data } = await workshop.cli('dataset', 'import', writeReadings(scene.at(`${partner}.csv`), partner.length));
   const file = scene.at(`${partner}.vouchsafe-share`);
-  const { shareId } = await workshop.types('share', 'add', data, '--with', partner, '--out', file, ...options);
-  const { code } = await maker.types('share', 'accept', file);
+  const { shareId } = await workshop.cli('share', 'add', data, '--with', partner, '--out', file, ...options);
+  const { code } = await maker.cli('share', 'accept', file);
   return { shareId, confirming: await workshop.run('share', 'confirm', partner, '--code', code) };
 }
 
 test('an owner who was approved without coins gets the allowance, and shares for free', async () => {
   const allowance = { coins: formatCoins(ALLOWANCE_WEI) };
-  await expect.poll(() => workshop.types('identity', 'show'), patiently).toMatchObject({ pseudonyms: [allowance, allowance] });
+  await expect.poll(() => workshop.cli('identity', 'show'), patiently).toMatchObject({ pseudonyms: [allowance, allowance] });
   const { shareId, confirming } = await shareFromWorkshop('Coinless');
   expect(confirming.output).toContain('The data has not been offered yet.');
   expect(await maker.share(shareId)).toMatchObject({ state: 'waiting', isConfirmed: true, delivery: { state: 'waiting', cause: 'owner' } });
@@ -310,12 +298,12 @@ test('an owner who was approved without coins gets the allowance, and shares for
 });
 
 test('both sides see that the owner has transferred its coin allowance away, and the suggested fix works', async () => {
-  const participant = await openParticipant({ home: workshop.home, lock });
-  const { account } = participant.keysOf(0);
-  const to = participant.keysOf(1).account.address;
-  await participant.withdraw(account, to);
-  await participant.outbox.perform('pass-on', account, { method: 'transfer', to, value: await participant.coins(account.address) });
-  await participant.close();
+  const openHome = await unlockMemberHome({ home: workshop.home, lock });
+  const { account } = openHome.keysOf(0);
+  const to = openHome.keysOf(1).account.address;
+  await openHome.withdraw(account, to);
+  await openHome.outbox.perform('pass-on', account, { method: 'transfer', to, value: await openHome.coins(account.address) });
+  await openHome.close();
 
   const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed', '--accept-unsealed');
   const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { Task } from '../../../core/services/scheduler/task.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
@@ -24,8 +24,8 @@ let owner: MemberProgram;
 let buyer: MemberProgram;
 let source: InfluxSource;
 
-const open = (participant: Participant) =>
-  openProgram(participant, {
+const open = (openHome: OpenHome) =>
+  openProgram(openHome, {
     notify: () => undefined,
     log: (line) => void faults.push(line),
     logHealth: () => undefined,
@@ -36,7 +36,7 @@ const shown = (subscriptionId: string) => buyer.call('subscription.get', { subsc
 
 /** Returns the names in {@link ids} whose tasks the buyer's running program has woken during this test. */
 async function woken(): Promise<string[]> {
-  await buyer.member.participant.index.catchUp();
+  await buyer.member.openHome.index.catchUp();
   await buyer.member.scheduler.idle();
   const tasks = (wake.mock.contexts as Task[]).filter(({ isActive }) => isActive).map(({ options }) => options.name);
   return Object.entries(ids).flatMap(([name, id]) =>

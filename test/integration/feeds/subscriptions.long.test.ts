@@ -7,7 +7,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { saveTerms } from '../../../core/services/member/data/terms-of-use.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { openSelling, type Selling } from '../../../core/services/member/selling/listings/listings.ts';
 import type { ListingDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
@@ -49,10 +49,10 @@ const shown = (name: string) => home(name).call('subscription.get', { subscripti
 const table = (name: string) => join(net.folder, `${name}.csv`);
 const rowsOf = (name: string) => readFileSync(table(name), 'utf8').trim().split('\n').slice(1);
 
-async function open(name: string, participant?: Participant): Promise<MemberProgram> {
+async function open(name: string, openHome?: OpenHome): Promise<MemberProgram> {
   const notify = (event: string, value: unknown) => void (event === 'notice' && name === 'buyer' && notices.push(value as Notice));
   const host = { notify, log: (line: string) => void faults.push(`${name}: ${line}`), logHealth: () => undefined, translate: english };
-  programs.set(name, await openProgram(participant ?? (await net.reopen(name)), host));
+  programs.set(name, await openProgram(openHome ?? (await net.reopen(name)), host));
   wakeOnBlocks(home(name).member, (error) => void faults.push(String(error)));
   return home(name);
 }
@@ -76,8 +76,8 @@ const draft: ListingDraft = {
 };
 
 /** The owner's program sells from `stock`, which lets it lie about a period. */
-async function startOwner(participant?: Participant): Promise<void> {
-  const { member } = await open('owner', participant);
+async function startOwner(openHome?: OpenHome): Promise<void> {
+  const { member } = await open('owner', openHome);
   selling = openSelling(member, (error) => void faults.push(String(error)));
   link = (await publishFeed(draft, stock)).link;
   member.agenda.begin();
@@ -115,9 +115,9 @@ async function recordHour(hour: number): Promise<Hex> {
     (_, row) => `${new Date((FIRST + hour) * HOUR_MS + row * 60_000).toISOString()},${hour}.${row + 1}`,
   );
   writeFileSync(path, `time,temperature\n${lines.join('\n')}\n`);
-  const { participant } = home('owner').member;
-  const { datasetId } = await importTable(participant, path, { pseudonymIndex: 0, units: new Map() });
-  await advanceTable(participant, datasetId);
+  const { openHome } = home('owner').member;
+  const { datasetId } = await importTable(openHome, path, { pseudonymIndex: 0, units: new Map() });
+  await advanceTable(openHome, datasetId);
   return datasetId;
 }
 
@@ -127,7 +127,7 @@ async function closeHour(hour: number, dataOf = hour): Promise<void> {
 }
 
 async function paidOnChain(): Promise<number> {
-  const { index, pseudonyms } = home('owner').member.participant;
+  const { index, pseudonyms } = home('owner').member.openHome;
   return (await index.offers({ owners: pseudonyms.map(({ address }) => address), states: ['sold', 'paid'] })).total;
 }
 
@@ -211,13 +211,13 @@ test('the subscription moves to a new market', async () => {
   const { network } = await changeProxies(join(net.folder, 'network'), net.lock, { join: [], retire: [net.network.proxies[3]?.url ?? ''] });
   await servicesBehind(network);
   for (const name of ['owner', 'buyer']) {
-    const participant = await net.reopen(name);
-    await participant.renewNetwork(true);
-    await participant.close();
+    const openHome = await net.reopen(name);
+    await openHome.renewNetwork(true);
+    await openHome.close();
   }
   await startOwner();
   await (await open('buyer')).begin();
-  const { index } = home('buyer').member.participant;
+  const { index } = home('buyer').member.openHome;
   const markets = [network.contracts.tradeMarket as Hex];
   await expect.poll(async () => (await index.requests({ markets })).total, patiently).toBe(1);
   await closeHour(6);
@@ -230,11 +230,11 @@ test('a restored backup does not revive a stopped subscription', async () => {
   expect(await home('buyer').call('subscription.stop', { subscriptionId })).toMatchObject({ state: 'stopped' });
   await close('buyer');
   await restore('restored');
-  const participant = await net.reopen('restored');
-  await participant.renewNetwork(true);
-  await participant.close();
+  const openHome = await net.reopen('restored');
+  await openHome.renewNetwork(true);
+  await openHome.close();
   const { call, member, begin } = await open('restored');
-  const requests = async () => (await member.participant.index.requests({})).total;
+  const requests = async () => (await member.openHome.index.requests({})).total;
   const before = await requests();
   await begin();
   // The storage nodes keep only the two periods that were paid in the last 30 days.
@@ -277,7 +277,7 @@ describe('a free feed with terms of use', () => {
   };
 
   test('needs agreement to its terms, and no budget', async () => {
-    const terms = await saveTerms(home('owner').member.participant, 'For research only.');
+    const terms = await saveTerms(home('owner').member.openHome, 'For research only.');
     free = { ...draft, salt: `0x${'02'.repeat(32)}`, price: '0', terms };
     own = await publishFeed(free, periods);
     const add = (more: object) => home('restored').call('subscription.add', { ...asked(), ...more });
@@ -289,7 +289,7 @@ describe('a free feed with terms of use', () => {
 
   test('goes on after both memberships are renewed', async () => {
     const ends = () =>
-      Promise.all(['owner', 'restored'].map(async (name) => (await home(name).member.participant.membership.terms())[0]?.expires ?? 0));
+      Promise.all(['owner', 'restored'].map(async (name) => (await home(name).member.openHome.membership.terms())[0]?.expires ?? 0));
     const before = await ends();
     await close('restored', 'owner');
     const seconds = Math.ceil(Math.max(...before) - (Date.now() + 40 * DAY_MS) / 1000);

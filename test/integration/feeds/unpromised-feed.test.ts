@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
@@ -42,14 +42,14 @@ function rowsIn(name: string): Record<string, number | undefined> {
   return Object.fromEntries([...groups].map(([row, same]) => [row, same.length]));
 }
 
-const periodsOf = async (feed: string) => (await plant.types('feed', 'show', feed)).periods.slice(0, 3);
+const periodsOf = async (feed: string) => (await plant.cli('feed', 'show', feed)).periods.slice(0, 3);
 
 beforeAll(async () => {
   scene = await startShareScene();
   plant = await scene.member('plant');
   maker = await scene.member('maker');
   const port = await freePortsInARow(1);
-  source = { port, token: (await plant.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token };
+  source = { port, token: (await plant.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token };
   await plant.start();
   await send(0, 68);
   await send(1, 86, 20);
@@ -62,7 +62,7 @@ afterAll(() => scene.end());
 
 test('each feed name creates a separate feed, without public conditions', async () => {
   const host = { notify: () => undefined, log: () => undefined, logHealth: () => undefined, translate: english };
-  const program = await openProgram(await openParticipant({ home: plant.home, lock }), host);
+  const program = await openProgram(await unlockMemberHome({ home: plant.home, lock }), host);
   try {
     const series = [
       { series: 'press.heat', title: 'Temperature', unit: '°F' },
@@ -74,7 +74,7 @@ test('each feed name creates a separate feed, without public conditions', async 
     const added = await program.call('share.add', { ...choice, feedName: 'press1' });
     expect(await program.call('share.add', { ...choice, feedName: 'press1' })).toMatchObject({ shareId: added.shareId, sealed: true });
     expect(other.listingId).not.toBe(added.listingId);
-    expect(program.member.participant.membership.identity.hasAdaptedFeeds).toBe(true);
+    expect(program.member.openHome.membership.identity.hasAdaptedFeeds).toBe(true);
     await program.call('feed.end', { name: 'press2' });
   } finally {
     await program.close();
@@ -82,7 +82,7 @@ test('each feed name creates a separate feed, without public conditions', async 
 });
 
 test('an overheated hour is sent at once and an incomplete hour waits, even after a column is added', async () => {
-  await plant.types('feed', 'change', 'press1', '--grace', '1s', '--wait', '0');
+  await plant.cli('feed', 'change', 'press1', '--grace', '1s', '--wait', '0');
   await plant.start();
   const waiting = { state: 'open', reason: expect.stringContaining(`waits for them until ${at(8).slice(0, 16)}`) };
   await expect
@@ -91,7 +91,7 @@ test('an overheated hour is sent at once and an incomplete hour waits, even afte
 
   writeFileSync(scene.at('wider.json'), templateText(wider));
   const oil = ['--add-columns', 'press.oil=Oil', '--unit', 'Oil=psi'];
-  const { columnNotes, warnings } = await plant.types('feed', 'change', 'press1', '--template', scene.at('wider.json'), ...oil);
+  const { columnNotes, warnings } = await plant.cli('feed', 'change', 'press1', '--template', scene.at('wider.json'), ...oil);
   expect([columnNotes.join(), warnings]).toEqual([
     expect.stringMatching(/°F to °C.*psi to bar.*No series is chosen for the column "Force"/),
     [],
@@ -99,38 +99,38 @@ test('an overheated hour is sent at once and an incomplete hour waits, even afte
   expect((await plant.run('feed', 'change', 'press1', '--between', 'Oil=0..9')).errors).toContain('cannot have conditions');
 
   await maker.start();
-  const { code } = await maker.types('share', 'accept', scene.at('press1.share'), '--into', scene.at('press1.csv'));
-  await plant.types('share', 'confirm', 'Maker', '--code', code);
+  const { code } = await maker.cli('share', 'accept', scene.at('press1.share'), '--into', scene.at('press1.csv'));
+  await plant.cli('share', 'confirm', 'Maker', '--code', code);
   await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1 });
 });
 
 test('late readings are added to the waiting hour, and an empty column can be given a series', async () => {
-  await plant.types('feed', 'change', 'press1', '--add-columns', 'press.force=Force', '--unit', 'Force=kN');
+  await plant.cli('feed', 'change', 'press1', '--add-columns', 'press.force=Force', '--unit', 'Force=kN');
   await send(1, 86);
   await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1, '30,1,6.8948': 60 });
   // The listing announces the conversion, and so its rounding.
-  expect(await maker.types('subscription', 'list')).toMatchObject([{ warnings: [] }]);
+  expect(await maker.cli('subscription', 'list')).toMatchObject([{ warnings: [] }]);
 });
 
 test('a skipped hour is not sent after a restart, and an incomplete hour is sent once its wait ends', async () => {
-  await plant.types('feed', 'pause', 'press1');
+  await plant.cli('feed', 'pause', 'press1');
   await send(4, 50, 5);
   const current = Math.floor(Date.now() / 1000 / HOUR_SECONDS) - firstHour;
   await send(current, 32, 1);
-  await plant.types('feed', 'resume', 'press1', '--skip-paused');
+  await plant.cli('feed', 'resume', 'press1', '--skip-paused');
   await plant.stop();
   await plant.start();
-  await plant.types('feed', 'change', 'press1', '--gap-wait', '0');
+  await plant.cli('feed', 'change', 'press1', '--gap-wait', '0');
   await expect.poll(() => rowsIn('press1.csv')['10,4,6.8948'], patiently).toBe(5);
-  const { periods } = await plant.types('feed', 'show', 'press1');
+  const { periods } = await plant.cli('feed', 'show', 'press1');
   expect(periods[current]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('you chose not to send it') });
 });
 
 test('an unsealed feed sells the hours from before a column was added, too', async () => {
   const columns = ['--source', 'hall', '--columns', 'press.heat=heat', '--check-on-delivery', '--accept-unsealed'];
-  const { link } = await plant.types('feed', 'add', 'sold', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.1');
+  const { link } = await plant.cli('feed', 'add', 'sold', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.1');
   await expect.poll(() => periodsOf('sold'), patiently).toMatchObject([{ state: 'waiting' }, {}, {}]);
-  await plant.types('feed', 'change', 'sold', '--add-columns', 'press.oil=oil', '--accept-unsealed');
-  await maker.types('subscription', 'add', link, '--budget', '0.1', '--from', at(0), '--until', at(100), '--into', scene.at('sold.csv'));
+  await plant.cli('feed', 'change', 'sold', '--add-columns', 'press.oil=oil', '--accept-unsealed');
+  await maker.cli('subscription', 'add', link, '--budget', '0.1', '--from', at(0), '--until', at(100), '--into', scene.at('sold.csv'));
   await expect.poll(() => rowsIn('sold.csv'), patiently).toEqual({ 68: 60 });
 });

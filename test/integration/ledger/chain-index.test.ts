@@ -354,13 +354,13 @@ describe('lookups', () => {
   test.each([
     ['valid UTF-8', '65666768', 'efgh'],
     ['invalid UTF-8', 'ff666768', ''],
-  ])('show a request whose description is %s', async (_, wordsHex, words) => {
+  ])('show a request whose description is %s', async (_, wordsHex, command) => {
     const trade = indexedMarkets(open());
     const requestId = await chain.publish(1, 0, { wordsHex });
     const terms = JSON.stringify(['1005', String((await trade.request(requestId))?.deadline), '0', false]);
-    expect(await trade.requestWords(requestId)).toBe(words);
+    expect(await trade.requestDescription(requestId)).toBe(command);
     const [entry] = await trade.timeline({ offerId: 1n, requestId, datasetId: requestId });
-    expect(entry?.fields).toEqual({ requestId, buyer: getAddress(buyer), requirementHash: '5', terms, words });
+    expect(entry?.fields).toEqual({ requestId, buyer: getAddress(buyer), requirementHash: '5', terms, words: command });
   });
 
   test('write nothing to the index file, so the file does not reveal which member uses it', async () => {

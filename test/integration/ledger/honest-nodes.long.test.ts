@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { prepare } from '../../../core/services/member/recovery/reconciliation/preparation.ts';
 import { stepBack } from '../../../core/services/member/recovery/reconciliation/step-back.ts';
 import { FOLLOW_MS } from '../../../core/services/network/followed-network.ts';
@@ -22,7 +22,7 @@ beforeEach(() => story.restoreHomes());
 afterEach(() => story.stopPrograms());
 afterAll(() => story.end());
 
-async function expectWorking(buyer: Participant, ask = story.ask): Promise<void> {
+async function expectWorking(buyer: OpenHome, ask = story.ask): Promise<void> {
   expect(await outcomesOf(workOf({ ...story, ask }, buyer))).toEqual(truth);
   expect(await liarsNamedBy(buyer)).toEqual([]);
   for (const { url } of story.nodes) expect(Object.values(story.logs).join()).not.toContain(url);

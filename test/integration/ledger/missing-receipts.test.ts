@@ -48,7 +48,7 @@ afterAll(async () => {
 /** Creates a delegate with one coin, and returns its address. */
 async function createDelegate(name: string): Promise<Hex> {
   const owner = memberAt(net.owner.home, { passphrase: `${net.lock.passphrase}\nthe passphrase of a delegate` });
-  return (await owner.types('delegate', 'create', join(net.folder, name), '--coins', '1')).address;
+  return (await owner.cli('delegate', 'create', join(net.folder, name), '--coins', '1')).address;
 }
 
 async function raiseToThreeCoins(name: string): Promise<unknown> {

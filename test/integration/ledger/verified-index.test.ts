@@ -41,7 +41,7 @@ async function emit(events: Record<string, unknown[]>, { rpcUrl } = ledger) {
   const push = (word: string | number) => `7f${toBeHex(word, 32).slice(2)}`;
   const code = Object.entries(events).flatMap(([name, values]) => {
     const { topics, data } = abiOf('tradeMarket').encodeEventLog(name, values);
-    const stores = (data.slice(2).match(/.{64}/g) ?? []).map((word, place) => `7f${word}${push(32 * place)}52`);
+    const stores = (data.slice(2).match(/.{64}/g) ?? []).map((word, index) => `7f${word}${push(32 * index)}52`);
     return [...stores, ...topics.toReversed().map(push), push(32 * stores.length), `5fa${topics.length}`];
   });
   const provider = new ChainProvider([rpcUrl], genesis.chainId);
@@ -203,7 +203,7 @@ describe('a long first build', () => {
     ['alters an event', inReceipts(changingReceipts((receipt) => ({ ...receipt, logs: receipt.logs.map(withOtherData) })))],
     ['alters the type of a receipt', inReceipts(changingReceipts((receipt) => ({ ...receipt, type: 1 })))],
     ['omits the receipts', inBatch((blocks) => blocks.map((stored) => ({ ...stored, receipts: toHex(encodeReceipts([])) })))],
-    ['swaps receipts', inBatch((blocks) => blocks.map(({ block }, place) => ({ block, receipts: blocks.at(place - 1)?.receipts as Hex })))],
+    ['swaps receipts', inBatch((blocks) => blocks.map(({ block }, index) => ({ block, receipts: blocks.at(index - 1)?.receipts as Hex })))],
     ['reorders blocks', inBatch((blocks) => blocks.toReversed())],
     ['changes a time', inReceipts(changingBlocks((block) => ({ ...block, header: { ...block.header, timestampSeconds: 1 } })))],
     ['omits a block', inReceipts(skippingBlock(3))],

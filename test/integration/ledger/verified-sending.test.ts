@@ -73,14 +73,17 @@ test.concurrent('finds its transaction in the blocks if all nodes hide the recei
   expect(await paid()).toBe(5n);
 });
 
-test.concurrent.for([true, false])('pays although a node falsely reports a revert (state proofs available: %s)', async (hasProofs, context) => {
-  const { first, second, outbox, paid } = await scene(context, hasProofs);
-  const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
-  second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
-  first.lie = together(reverting, second.lie);
-  await outbox.perform('pay', account, payment());
-  expect(await paid()).toBe(5n);
-});
+test.concurrent.for([true, false])(
+  'pays although a node falsely reports a revert (state proofs available: %s)',
+  async (hasProofs, context) => {
+    const { first, second, outbox, paid } = await scene(context, hasProofs);
+    const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
+    second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
+    first.lie = together(reverting, second.lie);
+    await outbox.perform('pay', account, payment());
+    expect(await paid()).toBe(5n);
+  },
+);
 
 test.concurrent('keeps a refused transaction pending, and notices if the nodes have forwarded it anyway', async (context) => {
   const { lieEverywhere, truth, outbox, paid } = await scene(context);

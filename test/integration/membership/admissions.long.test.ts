@@ -6,8 +6,8 @@ import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { authorityConnection } from '../../../core/adapters/http/clients/authority.ts';
 import { formatCoins } from '../../../core/base/coins.ts';
 import { hasJoined } from '../../../core/services/authority/home.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import type { Admission } from '../../../core/sharing/admission.ts';
 import { memberListSchema } from '../../../core/sharing/authorities/member-lists.ts';
@@ -20,36 +20,35 @@ import { codeOf, freshKeySigner } from '../../kit/services/services-scene.ts';
 
 const patiently = { timeout: 60_000, interval: 500 };
 const timeout = 240_000;
-const people: Participant[] = [];
+const people: OpenHome[] = [];
 let net: AuthoritiesNetwork;
 let provider: ChainProvider;
 let a: Company, b: Company, c: Company, d: Company;
-let mia: Participant, max: Participant;
+let mia: OpenHome, max: OpenHome;
 
-const run = ({ home }: Company, ...words: string[]) =>
-  vouchsafe([...words, words[0] === 'pkg' ? '--network-home' : '--home', home], net.lock);
-const approve = (company: Company, ...words: string[]) => run(company, 'authorities', 'approve', ...words);
-const decide = (company: Company, outcome: string, { membership }: Participant, ...words: string[]) =>
-  run(company, 'pkg', outcome, membership.applicationId(), ...words);
-const accountOf = (person: Participant) => person.keysOf(0).account.address;
-const coinsOf = async (person: Participant) => formatCoins(await provider.getBalance(accountOf(person)));
+const run = ({ home }: Company, ...args: string[]) => vouchsafe([...args, args[0] === 'pkg' ? '--network-home' : '--home', home], net.lock);
+const approve = (company: Company, ...args: string[]) => run(company, 'authorities', 'approve', ...args);
+const decide = (company: Company, outcome: string, { membership }: OpenHome, ...args: string[]) =>
+  run(company, 'pkg', outcome, membership.applicationId(), ...args);
+const accountOf = (person: OpenHome) => person.keysOf(0).account.address;
+const coinsOf = async (person: OpenHome) => formatCoins(await provider.getBalance(accountOf(person)));
 /** Gets the majority's signatures, as an enrolment or a renewal does. It pays no fee. */
-const getEnrolment = (person: Participant) => person.pkg.enrol(person.membership.applicationId(), [person.keysOf(0)]);
+const getEnrolment = (person: OpenHome) => person.pkg.enrol(person.membership.applicationId(), [person.keysOf(0)]);
 
-async function apply(name: string, admission?: Admission): Promise<Participant> {
-  const { participant } = await createParticipant({
+async function apply(name: string, admission?: Admission): Promise<OpenHome> {
+  const { openHome } = await createMemberHome({
     home: join(net.folder, name),
     lock: net.lock,
     networkFile: (await networkIn(a.home)).text,
   });
-  people.push(participant);
-  await participant.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
-  return participant;
+  people.push(openHome);
+  await openHome.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
+  return openHome;
 }
 
 /** Runs a command that needs further approvals, and returns the id that it prints. */
-async function propose(company: Company, ...words: string[]): Promise<string> {
-  const { errors } = await run(company, ...words);
+async function propose(company: Company, ...args: string[]): Promise<string> {
+  const { errors } = await run(company, ...args);
   const printed = /authorities approve (0x\w{64})/;
   expect(errors).toMatch(printed);
   return printed.exec(errors)?.[1] as string;

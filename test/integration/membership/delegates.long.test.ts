@@ -14,14 +14,14 @@ import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { createDelegateHome, grantDelegate, keepOnly } from '../../../core/services/member/membership/delegates/creation.ts';
 import { topUp } from '../../../core/services/member/membership/delegates/maintenance.ts';
 import { payOutEarnings } from '../../../core/services/member/membership/delegates/own-work.ts';
 import { requireDelegate } from '../../../core/services/member/membership/delegates/records.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import { restoreMemberHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
@@ -34,9 +34,9 @@ const DAY = 86_400;
 const elsewhere: Hex = `0x${'77'.repeat(20)}`;
 const warm: Requirement = { version: 2, slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [] }], keywords: [] };
 const { signal } = new AbortController();
-const programOf = (home: Participant) => openProgram(home, { notify: () => undefined, log: () => undefined, translate: english });
+const programOf = (home: OpenHome) => openProgram(home, { notify: () => undefined, log: () => undefined, translate: english });
 const inCoins = (wei: bigint | string) => Number(wei) / 1e18;
-const networkFileOf = ({ home }: Participant) => readFileSync(join(home, 'network.json'), 'utf8');
+const networkFileOf = ({ home }: OpenHome) => readFileSync(join(home, 'network.json'), 'utf8');
 
 describe('with one authority', () => {
   let net: TradeNetwork;
@@ -132,10 +132,10 @@ describe('with one authority', () => {
     const open = await offered();
     await home.close();
     const joining = { home: join(net.folder, 'restored'), lock: net.lock, networkFile: networkFileOf(net.owner), phrase: net.owner.phrase };
-    const restored = await programOf((await createParticipant(joining)).participant);
+    const restored = await programOf((await createMemberHome(joining)).openHome);
     try {
       await restored.call('identity.apply', { realName: 'owner', contact: 'owner', roles: ['owner'] });
-      await restoreParticipant(restored.member.participant);
+      await restoreMemberHome(restored.member.openHome);
       expect(await restored.call('delegate.list', {})).toMatchObject([0, 1, 2].map((number) => ({ number, topUpsLeft: '0' })));
       const held = await payout();
       expect(await restored.call('delegate.end', { number })).toMatchObject({ state: 'ended', expires: null });

@@ -5,7 +5,7 @@ import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { AdmissionStore } from '../../../core/services/authority/pkg/admission-store.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
@@ -22,9 +22,9 @@ const fileOf = (name: string) => scene.at(`${name}.vouchsafe-invitation`);
 const contentOf = (file: string) => readJoiningFile(readFileSync(file, 'utf8'));
 const invite = (name: string, ...options: string[]) => host.tries('node', 'invite', '--for', name, '--out', fileOf(name), ...options);
 const invitationFor = async (name: string) =>
-  (await host.types('node', 'invitations')).find(({ invitee }: { invitee: string }) => invitee === name);
-const pkg = async (...words: string[]) =>
-  JSON.parse((await vouchsafe(['pkg', ...words, '--network-home', host.home, '--json'], lock)).output);
+  (await host.cli('node', 'invitations')).find(({ invitee }: { invitee: string }) => invitee === name);
+const pkg = async (...args: string[]) =>
+  JSON.parse((await vouchsafe(['pkg', ...args, '--network-home', host.home, '--json'], lock)).output);
 
 async function join(name: string, file: string, ...options: string[]) {
   const person = scene.personAt(name);
@@ -64,7 +64,7 @@ test('a reused or withdrawn invitation leads to an ordinary application, and one
   expect(await host.tries('node', 'withdraw', id)).toMatchObject(failure('ADMISSION_USED'));
 
   const [{ id: lateId }] = (await invite('Late')).invitations;
-  expect(await host.types('node', 'withdraw', lateId.slice(0, 8))).toMatchObject({ invitations: [{ state: 'withdrawn' }] });
+  expect(await host.cli('node', 'withdraw', lateId.slice(0, 8))).toMatchObject({ invitations: [{ state: 'withdrawn' }] });
   const late = await join('late', fileOf('Late'), '--network-code', code);
   expect(late.error.what).toContain('withdrawn');
 
@@ -76,11 +76,11 @@ test('a reused or withdrawn invitation leads to an ordinary application, and one
 
 test('inviting a list writes one invitation for each company, inside the chosen folder', async () => {
   writeFileSync(scene.at('customers.csv'), 'Firma;Ort\r\nMüller, Söhne;Köln\r\n../a:b;Bonn\r\n../A?b;Ulm\r\n', 'latin1');
-  const words = ['node', 'invite', '--list', scene.at('customers.csv'), '--out', scene.at('out')];
-  const { invitations } = await host.types(...words);
+  const args = ['node', 'invite', '--list', scene.at('customers.csv'), '--out', scene.at('out')];
+  const { invitations } = await host.cli(...args);
   expect(readdirSync(scene.at('out')).sort()).toEqual(['Müller, Söhne', '_A_b-2', '_a_b'].map((name) => `${name}.vouchsafe-invitation`));
   expect(contentOf(invitations[0].file)).toMatchObject({ invitee: 'Müller, Söhne', from: 'Share network' });
-  expect((await host.types(...words)).invitations).toEqual(invitations.map((each: object) => ({ ...each, isNew: false })));
+  expect((await host.cli(...args)).invitations).toEqual(invitations.map((each: object) => ({ ...each, isNew: false })));
   expect(await host.tries('node', 'invite', '--for', 'X', '--out', scene.at('customers.csv'))).toMatchObject(failure('ARGUMENT_INVALID'));
 });
 
@@ -88,34 +88,34 @@ test('a saved application keeps its admission until the authority has answered',
   await invite('Offline');
   const { network: networkFile, admission } = contentOf(fileOf('Offline'));
   const home = scene.at('offline');
-  const { participant } = await createParticipant({ home, lock, networkFile });
+  const { openHome } = await createMemberHome({ home, lock, networkFile });
   await scene.whileAuthorityIsDown(async () => {
-    const applying = participant.membership.apply({ name: 'Offline', contact: 'phone', roles: 3 }, undefined, admission);
+    const applying = openHome.membership.apply({ name: 'Offline', contact: 'phone', roles: 3 }, undefined, admission);
     await expect(applying).rejects.toMatchObject({ data: { isApplicationSaved: true } });
-    expect(await participant.documents.list('admission')).toEqual(['admission']);
+    expect(await openHome.documents.list('admission')).toEqual(['admission']);
   });
-  await participant.close();
-  expect(await scene.personAt('offline').types('identity', 'show')).toMatchObject({ state: 'approved' });
-  const reopened = await openParticipant({ home, lock });
+  await openHome.close();
+  expect(await scene.personAt('offline').cli('identity', 'show')).toMatchObject({ state: 'approved' });
+  const reopened = await unlockMemberHome({ home, lock });
   expect(await reopened.documents.list('admission').finally(() => reopened.close())).toEqual([]);
 });
 
 test("a share's invitation admits its partner, and does not reveal the owner's name for it", async () => {
   const acme = scene.personAt('acme');
-  const { datasetId } = await acme.types('dataset', 'import', writeReadings(scene.at('press.csv'), 60));
+  const { datasetId } = await acme.cli('dataset', 'import', writeReadings(scene.at('press.csv'), 60));
   const file = scene.at('lab.vouchsafe-share');
-  const added = await acme.types('share', 'add', datasetId, '--with', 'Slow payer', '--out', file, '--network-home', host.home);
+  const added = await acme.cli('share', 'add', datasetId, '--with', 'Slow payer', '--out', file, '--network-home', host.home);
   expect(added).toMatchObject({ sender: 'Acme', admissionId: (await invitationFor('Slow payer')).id });
   expect(readFileSync(file, 'utf8')).not.toContain('Slow payer');
   const lab = scene.personAt('lab');
-  const accepted = await lab.types('share', 'accept', file, '--name', 'Lab', '--network-code', added.networkCode);
+  const accepted = await lab.cli('share', 'accept', file, '--name', 'Lab', '--network-code', added.networkCode);
   expect(accepted).toMatchObject({ state: 'waiting', isConfirmed: false, code: expect.any(String) });
   expect(await invitationFor('Slow payer')).toMatchObject({ usedBy: { name: 'Lab' } });
 
-  await acme.types('share', 'save', added.shareId, '--out', file, '--sender', '');
+  await acme.cli('share', 'save', added.shareId, '--out', file, '--sender', '');
   expect(Object.keys(contentOf(file))).toEqual(['kind', 'share', 'network']);
   await invite('Works');
-  await acme.types('share', 'save', added.shareId, '--out', file, '--admission', fileOf('Works'), '--sender', 'Acme Ltd');
+  await acme.cli('share', 'save', added.shareId, '--out', file, '--admission', fileOf('Works'), '--sender', 'Acme Ltd');
   expect(contentOf(file)).toMatchObject({
     kind: 'share',
     invitee: 'Works',
@@ -126,13 +126,13 @@ test("a share's invitation admits its partner, and does not reveal the owner's n
 
 test("a share's invitation also admits a home whose application waits", async () => {
   const acme = scene.personAt('acme');
-  const [{ datasetId }] = await acme.types('dataset', 'list');
+  const [{ datasetId }] = await acme.cli('dataset', 'list');
   const file = scene.at('early.vouchsafe-share');
-  await acme.types('share', 'add', datasetId, '--with', 'Early', '--out', file, '--network-home', host.home);
+  await acme.cli('share', 'add', datasetId, '--with', 'Early', '--out', file, '--network-home', host.home);
   expect(await join('early', scene.at('network', 'network.json'), '--name', 'Early Ltd')).toMatchObject({ state: 'pending' });
   await scene.personAt('lab').tries('share', 'accept', file);
   expect(await invitationFor('Early')).toMatchObject({ state: 'open' });
-  expect(await scene.personAt('early').types('share', 'accept', file)).toMatchObject({ state: 'waiting', isConfirmed: false });
+  expect(await scene.personAt('early').cli('share', 'accept', file)).toMatchObject({ state: 'waiting', isConfirmed: false });
   expect(await invitationFor('Early')).toMatchObject({ usedBy: { name: 'Early Ltd' } });
 });
 

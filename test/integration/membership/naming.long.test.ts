@@ -7,15 +7,15 @@ import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { hasJoined } from '../../../core/services/authority/home.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { createDelegateHome, grantOf } from '../../../core/services/member/membership/delegates/grant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import { restoreMemberHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import type { Notice } from '../../../core/services/member/work/member.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { nameDigest } from '../../../core/sharing/confirmed-name.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 
 const NAME = 'Quokka Metering Ltd';
@@ -26,11 +26,11 @@ let net: AuthoritiesNetwork;
 let a: Company, b: Company, c: Company, d: Company, e: Company, f: Company;
 let applicationId: Hex;
 
-const types = (home: string, ...words: string[]) => memberAt(join(net.folder, home), net.lock).types(...words);
-const request = (name = NAME, ...words: string[]) => types('owner', 'identity', 'name', name, '--pseudonym', '0', ...words);
+const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).cli(...args);
+const request = (name = NAME, ...args: string[]) => cli('owner', 'identity', 'name', name, '--pseudonym', '0', ...args);
 const refusal = async (home: string, name: string) =>
   (await vouchsafe(['identity', 'name', name, '--pseudonym', '0', '--home', join(net.folder, home)], net.lock)).errors;
-const pkg = ({ home }: Company, ...words: string[]) => typist(net.lock)('pkg', ...words, '--network-home', home);
+const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('pkg', ...args, '--network-home', home);
 const listedAt = async (company: Company) => (await pkg(company, 'list')).find(({ name }: { name: string }) => name === 'owner');
 /** Returns the number of valid signatures of each name that the buyer sees. */
 const seen = () =>
@@ -64,7 +64,7 @@ async function replace(leaving: Company[], joining: Company[], approving: Compan
   await net.approveAll([...approving, ...joining]);
   await expect.poll(() => joining.every(({ home }) => hasJoined(home)), patiently).toBe(true);
   // Members fetch the next network file from the companies that they know, which may learn of it later.
-  const known = () => withProgram('buyer', async ({ member }) => member.participant.network.authorities?.members.at(-1)?.name);
+  const known = () => withProgram('buyer', async ({ member }) => member.openHome.network.authorities?.members.at(-1)?.name);
   await expect.poll(known, patiently).toBe(joining.at(-1)?.name);
   for (const company of leaving) await net.stop(company.pkg);
   return output;
@@ -99,9 +99,9 @@ test('three companies confirm the corrected name while two are offline, although
   for (const company of [a, b, c]) await pkg(company, 'name', applicationId, NAME);
   // The writes store the decisions, the signatures and the publication. Each attempt gets one write further.
   for (let writesLeft of [0, 1, 1])
-    await withProgram('owner', async ({ call, member: { participant } }) => {
-      const save = participant.documents.save.bind(participant.documents);
-      vi.spyOn(participant.documents, 'save').mockImplementation((document, ...rest) =>
+    await withProgram('owner', async ({ call, member: { openHome } }) => {
+      const save = openHome.documents.save.bind(openHome.documents);
+      vi.spyOn(openHome.documents, 'save').mockImplementation((document, ...rest) =>
         document.name === 'own-names' && writesLeft-- === 0 ? Promise.reject(new Error('power lost')) : save(document, ...rest),
       );
       await expect(call('naming.request', { name: NAME, pseudonyms: [0], delegates: [] })).rejects.toThrow('power lost');
@@ -116,9 +116,9 @@ test('a delegate gets the name without another decision', async () => {
     const workingBalance = String(10n ** 18n);
     await call('delegate.add', { name: 'gateway', workingBalance });
     await call('delegate.change', { number: 0, workingBalance });
-    await createDelegateHome({ home: join(net.folder, 'gateway'), lock: net.lock }, await grantOf(member.participant, 0));
+    await createDelegateHome({ home: join(net.folder, 'gateway'), lock: net.lock }, await grantOf(member.openHome, 0));
   });
-  const named = await types('owner', 'identity', 'name', NAME, '--delegate', 'gateway');
+  const named = await cli('owner', 'identity', 'name', NAME, '--delegate', 'gateway');
   expect(named).toMatchObject({ state: 'confirmed', becomesPublic: [expect.any(String), expect.stringContaining('payout address')] });
   expect(await refusal('gateway', NAME)).toContain('This home is a delegate');
 });
@@ -126,14 +126,14 @@ test('a delegate gets the name without another decision', async () => {
 test('an old copy of the home and a restore from the phrase find the name, and cannot change it', async () => {
   expect(await refusal('old-copy', 'Other Ltd')).toContain('already has another name');
   const networkFile = (await networkIn(a.home)).text;
-  const { participant } = await createParticipant({
+  const { openHome } = await createMemberHome({
     home: join(net.folder, 'restored'),
     lock: net.lock,
     networkFile,
     phrase: net.owner.phrase,
   });
-  await restoreParticipant(participant).finally(() => participant.close());
-  expect((await types('restored', 'identity', 'show')).names).toMatchObject(Array(2).fill({ name: NAME, state: 'confirmed' }));
+  await restoreMemberHome(openHome).finally(() => openHome.close());
+  expect((await cli('restored', 'identity', 'show')).names).toMatchObject(Array(2).fill({ name: NAME, state: 'confirmed' }));
 });
 
 test('the background work collects a spare signature', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { begin, type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
@@ -15,8 +15,8 @@ const passphrase = 'a passphrase of a test';
 const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const MONTHS_16_MS = 16 * 31 * 86_400_000;
 
-async function isLive({ types }: Member): Promise<boolean> {
-  return Date.parse((await types('identity', 'show')).expires) > Date.now();
+async function isLive({ cli }: CliMember): Promise<boolean> {
+  return Date.parse((await cli('identity', 'show')).expires) > Date.now();
 }
 
 test('two of three authorities of the second preview renew a member, by command and in the background of `run`', async () => {
@@ -32,7 +32,7 @@ test('two of three authorities of the second preview renew a member, by command 
   expect(refused).toMatchObject({ code: 1, errors: expect.stringMatching(/IDENTITY_NOT_RENEWED.*It ended on/s) });
   for (const { pkg } of net.companies.slice(1)) onTestFinished((await serve(['pkg', '--home', pkg], 1, released)).stop);
   expect(await isLive(owner)).toBe(false);
-  expect(await owner.types('identity', 'renew')).toMatchObject({ pseudonyms: [{ renewed: true }] });
+  expect(await owner.cli('identity', 'renew')).toMatchObject({ pseudonyms: [{ renewed: true }] });
   expect(await isLive(owner)).toBe(true);
 
   const running = begin(['run', '--home', buyer.home], { passphrase });
@@ -45,29 +45,29 @@ test('after 16 months on a network of the second preview, trading renews both me
   const folder = mkdtempSync(join(tmpdir(), 'renewal-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const home = join(folder, 'network');
-  await typist(released)('network', 'create', '--home', home, '--first-port', '0');
+  await jsonCli(released)('network', 'create', '--home', home, '--first-port', '0');
   let services = await serve(['network', 'start', '--home', home], storyServices, released);
   onTestFinished(() => services.stop());
   const admit = async (name: string) => {
     const member = memberAt(join(folder, name), { passphrase });
-    const { applicationId } = await member.types('join', '--network', join(home, 'network.json'), '--name', name);
+    const { applicationId } = await member.cli('join', '--network', join(home, 'network.json'), '--name', name);
     await makeOpeningCheap(member.home, passphrase);
-    await typist(released)('pkg', 'approve', applicationId, '--network-home', home);
-    const { pseudonyms } = await member.types('identity', 'enrol', '--count', '2');
-    await typist(released)('network', 'fund', pseudonyms[0].address, '20', '--home', home);
+    await jsonCli(released)('pkg', 'approve', applicationId, '--network-home', home);
+    const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '2');
+    await jsonCli(released)('network', 'fund', pseudonyms[0].address, '20', '--home', home);
     return member;
   };
   const ada = await admit('Ada');
   const carl = await admit('Carl');
   const dataset = await draft(ada);
-  await ada.types('dataset', 'publish', dataset.datasetId);
-  await ada.types('catalogue', 'add', dataset.datasetId, '--title', 'Cooling');
+  await ada.cli('dataset', 'publish', dataset.datasetId);
+  await ada.cli('catalogue', 'add', dataset.datasetId, '--title', 'Cooling');
 
   await services.stop();
   setClock(Date.now() + MONTHS_16_MS);
   services = await serve(['network', 'start', '--home', home], storyServices, released);
   expect(await isLive(ada)).toBe(false);
-  expect(await carl.types('catalogue', 'list')).toEqual([]);
+  expect(await carl.cli('catalogue', 'list')).toEqual([]);
   await sell(ada, carl, dataset);
   expect(await Promise.all([ada, carl].map(isLive))).toEqual([true, true]);
 });

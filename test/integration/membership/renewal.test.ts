@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { renewalSeconds } from '../../../core/services/member/home/renewal-time.ts';
 import { listDataset, readCatalogue } from '../../../core/services/member/market/catalogue/entries.ts';
 import { renewIfDue } from '../../../core/services/member/membership/identity/renewal.ts';
@@ -16,7 +16,7 @@ import { shiftDate } from '../../kit/runner/shifted-clock.ts';
 
 const DAY = 86_400;
 let net: TradeNetwork;
-let owner: Participant;
+let owner: OpenHome;
 let provider: ChainProvider;
 let program: MemberProgram;
 const notices: Notice[] = [];

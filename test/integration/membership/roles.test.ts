@@ -5,13 +5,13 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { ServiceConnection } from '../../../core/adapters/http/connection/service-connection.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { Payments } from '../../../core/services/member/membership/delegates/payments.ts';
 import { ownAddresses } from '../../../core/services/member/membership/delegates/records.ts';
 import { maintainRoles } from '../../../core/services/member/membership/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 
 const patiently = { timeout: 120_000, interval: 500 };
@@ -21,8 +21,8 @@ let a: Company, b: Company, c: Company;
 let ada: MemberProgram;
 let adaId: Hex;
 
-const types = (home: string, ...words: string[]) => memberAt(join(net.folder, home), net.lock).types('identity', ...words);
-const pkg = ({ home }: Company, ...words: string[]) => typist(net.lock)('pkg', ...words, '--network-home', home);
+const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).cli('identity', ...args);
+const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('pkg', ...args, '--network-home', home);
 const ask = (again = false) => ada.call('identity.addRole', { role: 'consumer', again });
 const rolesOnChain = async () =>
   Promise.all((await ownAddresses(net.owner)).map(async (address) => (await net.owner.chain.entity(address))?.roles));
@@ -82,14 +82,14 @@ test('one approval is not enough, and a refusal leaves the present role', async 
 
 test('a restore does not take over a role that only a minority has approved', async () => {
   const networkFile = readFileSync(join(net.owner.home, 'network.json'), 'utf8');
-  const { participant } = await createParticipant({
+  const { openHome } = await createMemberHome({
     home: join(net.folder, 'restored'),
     lock: net.lock,
     networkFile,
     phrase: net.owner.phrase,
   });
-  await participant.membership.add([...net.owner.pseudonyms]);
-  expect(await participant.membership.resume().finally(() => participant.close())).toMatchObject({ roles: 1 });
+  await openHome.membership.add([...net.owner.pseudonyms]);
+  expect(await openHome.membership.resume().finally(() => openHome.close())).toMatchObject({ roles: 1 });
 });
 
 test('after a majority has approved, the background work gives the role to all pseudonyms and delegates', async () => {
@@ -101,21 +101,21 @@ test('after a majority has approved, the background work gives the role to all p
   await ada.call('identity.renew', {});
   await enrolPseudonym();
   expect(await rolesOnChain()).toEqual([3, 3, 3, 3, 3]);
-  expect(await types('gateway', 'show')).toMatchObject({ roles: ['owner', 'consumer'] });
-  await expect(types('gateway', 'add-role', 'buyer')).rejects.toThrow('delegate');
-  expect(await types('restored', 'add-role', 'buyer')).toMatchObject({ state: 'added' });
+  expect(await cli('gateway', 'show')).toMatchObject({ roles: ['owner', 'consumer'] });
+  await expect(cli('gateway', 'add-role', 'buyer')).rejects.toThrow('delegate');
+  expect(await cli('restored', 'add-role', 'buyer')).toMatchObject({ state: 'added' });
 });
 
 test('a revoked member gains nothing, even with an approved role', async () => {
   const id = net.buyer.membership.applicationId();
   const { address } = net.buyer.keysOf(0).account;
   await net.buyer.close();
-  expect(await types('buyer', 'add-role', 'owner')).toMatchObject({ role: 'owner', state: 'pending', reason: null });
+  expect(await cli('buyer', 'add-role', 'owner')).toMatchObject({ role: 'owner', state: 'pending', reason: null });
   for (const company of [a, b]) await pkg(company, 'role', id, 'owner');
   await expect(net.withOperator((operator) => operator.decide(id, 'revoke', ''))).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
-  expect(await types('buyer', 'add-role', 'owner', '--again')).toMatchObject({ state: 'pending', undecided: [c.name] });
+  expect(await cli('buyer', 'add-role', 'owner', '--again')).toMatchObject({ state: 'pending', undecided: [c.name] });
   await expect(pkg(a, 'role', id, 'owner')).rejects.toThrow('Only an approved member');
   await net.approveAll();
   await expect.poll(() => net.owner.chain.entity(address), patiently).toMatchObject({ revoked: true, roles: 2 });
-  await expect(types('buyer', 'add-role', 'owner')).rejects.toThrow('revoked');
+  await expect(cli('buyer', 'add-role', 'owner')).rejects.toThrow('revoked');
 });

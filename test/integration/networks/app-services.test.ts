@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
-import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
 import type { Notice } from '../../../core/services/member/work/member.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -133,7 +133,7 @@ describe('two profiles of the app', () => {
     expect(inspection.columns.map(({ type }) => type)).toEqual(['time', 'number']);
 
     // Publish a request.
-    const asked = (claims: RequirementWordsView['slots'][number]['claims']): RequirementWordsView => ({
+    const asked = (claims: RequirementDescriptionView['slots'][number]['claims']): RequirementDescriptionView => ({
       version: 2,
       slots: [{ asks: 'Temperature', kind: 'number', unit: 'Cel', claims }],
       keywords: ['machine'],

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { explainParts, troubledParts } from '../../../core/operations/connection.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { memberMetrics } from '../../../core/services/member/program/run/metrics.ts';
 import { signNetworkFile } from '../../../core/sharing/network-file.ts';
@@ -30,8 +30,8 @@ let skippedMs = 0;
 
 beforeAll(async () => {
   net = await startFirewalledNetwork(join(folder, 'network'), lock);
-  const { participant } = await createParticipant({ home, lock, networkFile: net.networkFile });
-  await participant.close();
+  const { openHome } = await createMemberHome({ home, lock, networkFile: net.networkFile });
+  await openHome.close();
 });
 afterEach(async () => {
   await stop();
@@ -46,7 +46,7 @@ afterAll(async () => {
 async function start(): Promise<MemberProgram> {
   const clock = { ...systemClock, nowMs: () => Date.now() + skippedMs };
   const host = { notify: vi.fn(), log: (line: string) => void log.push(line), translate: english };
-  program = await openProgram(await openParticipant({ home, lock, world: { clock } }), host);
+  program = await openProgram(await unlockMemberHome({ home, lock, world: { clock } }), host);
   return program;
 }
 
@@ -59,7 +59,7 @@ test('a new member behind a firewall sees nothing as working, is told the ports,
   net.dropAll();
   const { call, begin, member } = await start();
   await begin();
-  expect(member.participant.connection.view().state).toBe('unknown');
+  expect(member.openHome.connection.view().state).toBe('unknown');
   expect(await call('network.freshness', {})).toMatchObject({ state: 'unknown' });
   expect(await call('network.verification', {})).toMatchObject({ state: 'verified', isIdle: true });
   const typed = { realName: 'Ada', contact: 'ada@example.org' };
@@ -97,25 +97,25 @@ test("a service's last response stops counting as proof of a connection when it 
   await expect.poll(() => call('network.connection', {}), patience).toMatchObject({ state: 'working' });
   net.dropAll();
   skippedMs = 150_000;
-  expect(member.participant.connection.view().state).toBe('unknown');
+  expect(member.openHome.connection.view().state).toBe('unknown');
   expect(await call('network.freshness', {})).toMatchObject({ state: 'unknown', checkedAtMs: expect.any(Number) });
   expect(await call('network.verification', {})).toHaveProperty('isIdle');
   await stop();
   skippedMs = 0;
   const restarted = await start();
   expect(await restarted.call('network.freshness', {})).toMatchObject({ state: 'unknown', checkedAtMs: expect.any(Number) });
-  expect(restarted.member.participant.connection.view()).toMatchObject({ state: 'unknown', chain: { answeredAtMs: null } });
+  expect(restarted.member.openHome.connection.view()).toMatchObject({ state: 'unknown', chain: { answeredAtMs: null } });
 });
 
 test('`status` reports the one port that the firewall blocks', async () => {
   const [wall] = net.storage as [Firewall];
-  expect(await memberAt(home, run).types('status')).toMatchObject({
+  expect(await memberAt(home, run).cli('status')).toMatchObject({
     chain: 'current',
     connection: { state: 'working' },
     connectionTest: { passed: true },
   });
   wall.drop();
-  expect((await memberAt(home, run).types('status')).connection).toMatchObject({
+  expect((await memberAt(home, run).cli('status')).connection).toMatchObject({
     state: 'impaired',
     chain: { state: 'working' },
     storage: { state: 'limited', failing: [wall.place] },
@@ -161,9 +161,9 @@ test('a member takes a new network file while the old addresses are silent, and 
   await stop();
 
   const member = memberAt(home, run);
-  expect(await member.types('network', 'use', give({}))).toMatchObject({ name: 'Valley', serial: old.serial + 1 });
-  expect(await member.types('network', 'use', path)).toMatchObject({ serial: old.serial + 1 });
+  expect(await member.cli('network', 'use', give({}))).toMatchObject({ name: 'Valley', serial: old.serial + 1 });
+  expect(await member.cli('network', 'use', path)).toMatchObject({ serial: old.serial + 1 });
   const { code, errors } = await vouchsafe(['network', 'use', give({ serial: old.serial }), '--home', home], run);
   expect([code, errors]).toEqual([1, expect.stringContaining('older than yours')]);
-  expect(await member.types('status')).toMatchObject({ chain: 'current', connection: { state: 'working' } });
+  expect(await member.cli('status')).toMatchObject({ chain: 'current', connection: { state: 'working' } });
 });

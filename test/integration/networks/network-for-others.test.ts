@@ -6,7 +6,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { ValidatorClient } from '../../../core/adapters/chain/validator-client.ts';
 import type { CertificateFiles } from '../../../core/adapters/http/certificates/service-certificate.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../../core/services/operator/founding/creation.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -63,7 +63,7 @@ test('uses one host name for HTTPS clients and for connections between validator
   for (const place of [...folders.validators.flat(), folders.pkg, ...folders.proxies]) await start(place);
 
   const text = readFileSync(folders.networkFile, 'utf8');
-  const { participant } = await createParticipant({
+  const { openHome } = await createMemberHome({
     home: join(folder, 'person'),
     lock,
     networkFile: text,
@@ -71,14 +71,14 @@ test('uses one host name for HTTPS clients and for connections between validator
   });
   const operator = await openNetworkOperator(home, network, lock);
   try {
-    await participant.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
+    await openHome.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
     const [application] = await operator.applications();
     await operator.decide(application?.applicationId ?? '0x', 'approve', '');
-    await participant.membership.enrol(1);
-    expect(await participant.chain.entity(participant.keysOf(0).account.address)).toMatchObject({ revoked: false });
+    await openHome.membership.enrol(1);
+    expect(await openHome.chain.entity(openHome.keysOf(0).account.address)).toMatchObject({ revoked: false });
   } finally {
     await operator.close();
-    await participant.close();
+    await openHome.close();
   }
 
   const genesis = await genesisOf(readNetworkFile(text).network);

@@ -49,7 +49,7 @@ async function writeAcrossRenewal({ call, stop }: { call: Call; stop(): Promise<
 
 test("the source of the app's delegate stays connected", async () => {
   const context = { signal: new AbortController().signal, onProgress: vi.fn() };
-  const member = { participant: net.owner, closing: context.signal, changed: vi.fn() };
+  const member = { openHome: net.owner, closing: context.signal, changed: vi.fn() };
   const grant = await grantDelegate(member as never, { name: 'App', coins: 10n ** 17n });
   const config = { home: join(net.folder, 'delegate'), key: new Uint8Array(32).fill(7), artifactFolder: net.folder, sampleFile: null };
   const notify = vi.fn();

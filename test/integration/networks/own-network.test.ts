@@ -17,8 +17,8 @@ import { knownBackups } from '../../../core/services/authority/pkg/backups.ts';
 import { openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { Link, type Port } from '../../../core/services/hosting/link.ts';
 import { startService } from '../../../core/services/launch/service-home.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { withCommandProgram } from '../../../core/services/member/program/command-program.ts';
 import { chainAt, createValidator } from '../../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../../core/services/validator/state.ts';
@@ -79,7 +79,7 @@ describe('a network hosted in the app', () => {
   const proxies = new Map<string, Supervised>();
   const operator = new Supervised();
   let pkg: Supervised;
-  let person: Participant;
+  let person: OpenHome;
 
   const serve = (kind: 'validator' | 'pkg' | 'proxy', ...names: string[]) => serveAt({ home, key }, kind, ...names);
   const serveAt = async (place: { home: string; key: Uint8Array }, kind: 'validator' | 'pkg' | 'proxy', ...names: string[]) => {
@@ -200,13 +200,13 @@ describe('a network hosted in the app', () => {
   });
 
   test('approves, funds and enrols a new member', async () => {
-    const opened = await createParticipant({
+    const opened = await createMemberHome({
       home: join(folder, 'person'),
       lock: { key },
       networkFile: readFileSync(join(home, 'network.json'), 'utf8'),
       artifactFolder: join(folder, 'artifacts'),
     });
-    person = opened.participant;
+    person = opened.openHome;
     await person.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
     await expect.poll(() => pkg.notified).toContainEqual({ event: 'data.changed', value: { topics: ['operator'] } });
     const [application] = await operator.ask('ownNetwork.applications', { networkId });
@@ -373,7 +373,7 @@ describe('a network hosted in the app', () => {
     const config = { home: person.home, lock: { key } };
     const output = { warn: () => undefined, onError: (error: Error) => expect.unreachable(error.message) };
     expect(await withCommandProgram(config, output, (call) => call('reconciliation.get', {}))).toMatchObject({ state: 'done' });
-    person = await openParticipant(config);
+    person = await unlockMemberHome(config);
     expect(await person.chain.entity(address)).toEqual(before);
     const [application] = await again.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'revoked', name: 'Ada Beispiel', pseudonyms: 1 });

@@ -14,8 +14,8 @@ import { noteOfferRead } from '../../../core/services/member/buying/purchases/of
 import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { listDataset, readCatalogue } from '../../../core/services/member/market/catalogue/entries.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
@@ -38,8 +38,8 @@ const all = { buy: true, confirm: true };
 const paid = { state: 'ended', outcome: 'paid' };
 
 let net: TradeNetwork;
-let owner: Participant;
-let buyer: Participant;
+let owner: OpenHome;
+let buyer: OpenHome;
 let firstFile: string;
 let shared: Hex;
 let reserved: Hex;
@@ -48,10 +48,10 @@ let newRequest: Hex;
 const events: string[] = [];
 
 const at = (...names: string[]) => join(net.folder, ...names);
-const run = (...words: string[]) => vouchsafe(words, { passphrase: net.lock.passphrase });
-const init = (name: string, ...words: string[]) =>
-  run('proxy', 'init', '--home', at(name), '--network', at('network', 'network.json'), ...words);
-const upgrade = (...words: string[]) => run('network', 'upgrade', '--home', at('network'), ...words);
+const run = (...args: string[]) => vouchsafe(args, { passphrase: net.lock.passphrase });
+const init = (name: string, ...args: string[]) =>
+  run('proxy', 'init', '--home', at(name), '--network', at('network', 'network.json'), ...args);
+const upgrade = (...args: string[]) => run('network', 'upgrade', '--home', at('network'), ...args);
 
 async function recorded(name: string, rows: number): Promise<Hex> {
   const { datasetId } = await importTable(owner, writeReadings(at(name), rows), { pseudonymIndex: 0, units: new Map() });
@@ -72,7 +72,7 @@ async function offered(requestId: Hex, datasetId: Hex, breaksExclusive = false):
   return BigInt(offerId);
 }
 
-async function expectData(person: Participant, offerId: bigint): Promise<void> {
+async function expectData(person: OpenHome, offerId: bigint): Promise<void> {
   const copy = `${person.home}-${offerId}.csv`;
   await saveBought(person, String(offerId), copy);
   expect(readFileSync(copy, 'utf8')).toBe(readFileSync(at('shared.csv'), 'utf8'));
@@ -121,7 +121,7 @@ test('running services and members discover the new market automatically', async
 
 test('an open offer on the old market can be bought, and the proxies of that market deliver the data', async () => {
   events.length = 0;
-  const { answer, words } = await buyer.trade.offerWords(before.open);
+  const { answer, words } = await buyer.trade.publishedOffer(before.open);
   await noteOfferRead(buyer, String(before.open), describedHash(answer, words));
   expect(await advanceBuying(buyer, before.open, all)).toMatchObject(paid);
   expect(events.filter((event) => event === 'fragment-served').length).toBeGreaterThanOrEqual(2);
@@ -185,17 +185,17 @@ test('on the old market, a drafted request can still be published, offers still 
 
 test('a recovery phrase and the original network file are enough to restore the trades of both markets', async () => {
   const config = { home: at('restored'), lock: net.lock, artifactFolder: at('network', 'artifacts') };
-  await (await createParticipant({ ...config, networkFile: firstFile, phrase: buyer.phrase })).participant.close();
-  const { participant } = await restoreHome(config);
+  await (await createMemberHome({ ...config, networkFile: firstFile, phrase: buyer.phrase })).openHome.close();
+  const { openHome } = await restoreHome(config);
   try {
-    expect(await participant.documents.list('request-')).toHaveLength(5);
-    expect(await participant.documents.list('bought-')).toHaveLength(3);
-    await expectData(participant, before.sold);
-    const offer = await participant.trade.offer(before.sold);
-    const history = offer && (await participant.trade.timeline(offer));
+    expect(await openHome.documents.list('request-')).toHaveLength(5);
+    expect(await openHome.documents.list('bought-')).toHaveLength(3);
+    await expectData(openHome, before.sold);
+    const offer = await openHome.trade.offer(before.sold);
+    const history = offer && (await openHome.trade.timeline(offer));
     expect(history?.map(({ event }) => event)).toEqual(['DataRecorded', 'Published', 'Offered', 'Bought', 'Ended']);
   } finally {
-    await participant.close();
+    await openHome.close();
   }
 });
 

@@ -16,7 +16,7 @@ import { isAppError } from '../../../core/base/app-error.ts';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
 import { setUp } from '../../../core/crypto/identity-encryption.ts';
 import { encodePublicParameters } from '../../../core/crypto/scheme-encodings.ts';
-import { signEntry, wordsOfListing } from '../../../core/sharing/trade/catalogue.ts';
+import { serializeListing, signEntry } from '../../../core/sharing/trade/catalogue.ts';
 import { termsHash } from '../../../core/sharing/trade/terms-of-use.ts';
 import { freshKeySigner, freshPseudonym, network, sharedEngine } from '../../kit/services/services-scene.ts';
 
@@ -108,7 +108,7 @@ describe('after a kill', () => {
 
   it('a proxy still has the terms of use, and still refuses a catalogue entry that its owner has withdrawn', async () => {
     const terms = termsHash('Do not pass on.');
-    const words = wordsOfListing({
+    const command = serializeListing({
       title: 'Pump',
       columns: [{ kind: 'text', title: 'State', unit: '' }],
       moreColumns: 0,
@@ -118,7 +118,7 @@ describe('after a kill', () => {
       terms,
     });
     const datasetId = toHex(owner.requestKey.publicKey);
-    const listed = signEntry(owner.account, network, { datasetId, serial: 1, words });
+    const listed = signEntry(owner.account, network, { datasetId, serial: 1, words: command });
     const before = proxyClient(await start('proxy'), '0x');
     await before.putTerms('Do not pass on.');
     await before.putEntry(listed);

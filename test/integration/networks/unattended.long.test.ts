@@ -19,8 +19,8 @@ test('a running network follows a new schedule and new quotas, and reports both 
     const [port] = await freePorts(1);
     const network = await serve(['network', 'start', '--home', home, '--metrics', `${port}`], 14, { passphrase });
     const page = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-    const json = async (words: string[], run = {}) => {
-      const { code, output, errors } = await vouchsafe([...words, '--json'], run);
+    const json = async (args: string[], run = {}) => {
+      const { code, output, errors } = await vouchsafe([...args, '--json'], run);
       expect(code, output + errors).toBe(0);
       return JSON.parse(output);
     };

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { signNetworkFile } from '../../../core/sharing/network-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { type FirewalledNetwork, startFirewalledNetwork } from '../../kit/networks/firewalled-network.ts';
@@ -26,8 +26,8 @@ afterAll(async () => {
 
 test('the status has no warning if the programs are the released ones', async () => {
   const home = join(folder, 'safe');
-  const { participant } = await createParticipant({ home, lock, networkFile: net.networkFile });
-  await participant.close();
+  const { openHome } = await createMemberHome({ home, lock, networkFile: net.networkFile });
+  await openHome.close();
   const { output } = await vouchsafe(['status', '--home', home], run);
   expect(output).toContain('Valley');
   expect(output).not.toContain(warning);
@@ -38,8 +38,8 @@ test('a member makes no proof with another program, and its status says so', asy
   const { circuits } = content.contracts.markets.at(-1);
   circuits.requirement.witnessCalculator = circuits.readings.witnessCalculator;
   const home = join(folder, 'misled');
-  const { participant } = await createParticipant({ home, lock, networkFile: signNetworkFile(content, operatorKey) });
-  const proving = participant.prover.prove('requirement', { inputs: {}, publicSignals: [] }).finally(() => participant.close());
+  const { openHome } = await createMemberHome({ home, lock, networkFile: signNetworkFile(content, operatorKey) });
+  const proving = openHome.prover.prove('requirement', { inputs: {}, publicSignals: [] }).finally(() => openHome.close());
   await expect(proving).rejects.toMatchObject({ code: 'PROOF_PROGRAM_UNKNOWN' });
   expect((await vouchsafe(['status', '--home', home], run)).output).toContain(warning);
 });

@@ -8,7 +8,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createAuthorityHome, hasJoined } from '../../../core/services/authority/home.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import { runMember } from '../../../core/services/member/program/run/server.ts';
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { type HeldNetwork, networkIn, renewedNetwork } from '../../../core/services/network/renewal.ts';
@@ -55,8 +55,8 @@ async function approve(home: string, text: string): Promise<void> {
 /** Joins with the network's first file, and enrols a pseudonym. That needs the authorities and the chain. */
 async function enrol(name: string, companies: readonly string[]): Promise<void> {
   const config = { home: join(folder, name), lock, artifactFolder: folders.artifacts };
-  await (await createParticipant({ ...config, networkFile: first.text })).participant.close();
-  const member = await withLatestNetwork(await openParticipant(config), config, (error) => expect.fail(error.message));
+  await (await createMemberHome({ ...config, networkFile: first.text })).openHome.close();
+  const member = await withLatestNetwork(await unlockMemberHome(config), config, (error) => expect.fail(error.message));
   try {
     const { applicationId } = await member.membership.apply({ name, contact: name, roles: entityRoles.owner });
     for (const networkHome of companies)
@@ -80,7 +80,9 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 }, 120_000);
 
-test('a single operator renews the certificates, and a member with the old network file can still enrol', { timeout: 300_000 }, async () => {
+test('a single operator renews the certificates, and a member with the old network file can still enrol', {
+  timeout: 300_000,
+}, async () => {
   expect(JSON.parse((await renew(alder)).output)).toEqual({ code: expect.any(String), resumed: false, needRestart: [], behind: [] });
   expect(await probes(first.network)).toEqual(['untrusted']);
   await enrol('ada', [alder]);

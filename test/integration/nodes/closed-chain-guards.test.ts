@@ -26,7 +26,7 @@ import { startService } from '../../../core/services/launch/service-home.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { ChainGate } from '../../../core/services/validator/chain-gate.ts';
 import type { NodeCard } from '../../../core/sharing/nodes/card.ts';
-import { type Member, typist } from '../../kit/commands/typing-member.ts';
+import { type CliMember, jsonCli } from '../../kit/commands/typing-member.ts';
 import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/nodes.ts';
 import { askNode, callChain, observe } from '../../kit/nodes/stranger.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
@@ -39,14 +39,14 @@ const run = { passphrase: nodePassphrase };
 const passTime = movableClock(join(folder, 'clock'));
 let maker: TestNode;
 let card: NodeCard;
-let acme: Member;
+let acme: CliMember;
 
-const types = (...words: string[]) => typist(run)(...words, '--home', maker.home);
+const cli = (...args: string[]) => jsonCli(run)(...args, '--home', maker.home);
 const fetchToken = (signer: RequestSigner) => askNode(card, 'POST', '/authority/v3/chain-tokens', { signer });
 const readHead = (token?: string) => callChain(card, 'vouchsafe_head', [], token);
 
-async function signersOf(member: Member) {
-  const seed = await seedOfPhrase((await member.types('identity', 'phrase')).phrase);
+async function signersOf(member: CliMember) {
+  const seed = await seedOfPhrase((await member.cli('identity', 'phrase')).phrase);
   return { pseudonym: pseudonymSigner(pseudonymKeys(seed, 0)), applicant: keySigner(applicantKey(seed)) };
 }
 
@@ -68,7 +68,7 @@ afterAll(async () => {
 });
 
 test('a restricted RPC method cannot be reached by disguising it as a public call, or by another path or method', async () => {
-  await expect.poll(() => types('node', 'status'), patiently).toMatchObject({ trading: 'possible' });
+  await expect.poll(() => cli('node', 'status'), patiently).toMatchObject({ trading: 'possible' });
   acme = await admitAtNodes([{ home: maker.home, program: run }], 'Acme', run);
   const json = { 'content-type': 'application/json' };
   const head = '{"id":1,"method":"vouchsafe_head"}';
@@ -111,7 +111,7 @@ test("the chain stays closed if the validators' duties file is lost", async () =
 
 test("the validators' port takes no transaction from a stranger", async () => {
   const { chain } = (await networkIn(maker.home)).network;
-  const seed = await seedOfPhrase((await acme.types('identity', 'phrase')).phrase);
+  const seed = await seedOfPhrase((await acme.cli('identity', 'phrase')).phrase);
   const keys = pseudonymKeys(seed, 0);
   const { address, privateKey: accountKey } = keys.account;
   const { token } = JSON.parse((await fetchToken(pseudonymSigner(keys))).text);
@@ -168,7 +168,7 @@ test('a token request that was signed for a time chosen by the node is invalid a
   await expect(access?.renew(undefined, laterMs)).rejects.toThrow();
   unsubscribe('http.server.request.start', keep);
 
-  await types('node', 'move', '--host', '127.0.0.1', '--new-certificate');
+  await cli('node', 'move', '--host', '127.0.0.1', '--new-certificate');
   card = await ownNodeCard(maker.home);
   passTime(laterMs - Date.now());
   const { text } = await sendBytes('POST', '/authority/v3/chain-tokens', new Uint8Array(), kept);
@@ -177,8 +177,8 @@ test('a token request that was signed for a time chosen by the node is invalid a
 
 test('a member that the operator refuses after its enrolment eventually loses read access', async () => {
   const { pseudonym, applicant } = await signersOf(acme);
-  const [{ applicationId }] = await typist(run)('member', 'list', '--network-home', maker.home);
-  await typist(run)('member', 'refuse', applicationId, '--network-home', maker.home);
+  const [{ applicationId }] = await jsonCli(run)('member', 'list', '--network-home', maker.home);
+  await jsonCli(run)('member', 'refuse', applicationId, '--network-home', maker.home);
   passTime(600 * DAY_MS);
   expect(await fetchToken(applicant)).toMatchObject({ code: 'CHAIN_ACCESS_REFUSED' });
   expect((await fetchToken(pseudonym)).status).toBe(403);

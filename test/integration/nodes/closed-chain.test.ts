@@ -18,7 +18,7 @@ import { signNetworkFile } from '../../../core/sharing/network-file.ts';
 import type { NodeCard } from '../../../core/sharing/nodes/card.ts';
 import { movedContent } from '../../../core/sharing/nodes/move.ts';
 import { vouchsafe, vouchsafeProcess } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { type CliMember, jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
 import { foundTestNode, nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { askNode, callChain, observe, watchRoutes } from '../../kit/nodes/stranger.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
@@ -36,25 +36,25 @@ const backup = [join(folder, 'maker.backup'), '--backup-passphrase-file', join(f
 writeFileSync(join(folder, 'secret'), 'the passphrase of a backup', { mode: 0o600 });
 let maker: TestNode;
 let card: NodeCard;
-let acme: Member;
-let bolt: Member;
+let acme: CliMember;
+let bolt: CliMember;
 
-const types = (...words: string[]) => typist(run)(...words, '--home', maker.home);
-const decide = async (decision: string, member: Member) =>
-  typist(run)('member', decision, await applicationOf(member), '--network-home', maker.home);
+const cli = (...args: string[]) => jsonCli(run)(...args, '--home', maker.home);
+const decide = async (decision: string, member: CliMember) =>
+  jsonCli(run)('member', decision, await applicationOf(member), '--network-home', maker.home);
 const admit = (name: string) => admitAtNodes([{ home: maker.home, program: run }], name, run);
-const browse = ({ home }: Member) => vouchsafe(['request', 'browse', '--home', home], run);
+const browse = ({ home }: CliMember) => vouchsafe(['request', 'browse', '--home', home], run);
 const fetchToken = (signer: RequestSigner) => askNode(card, 'POST', '/authority/v3/chain-tokens', { signer });
 const readHead = (token?: string) => callChain(card, 'vouchsafe_head', [], token);
-const untilTrading = () => expect.poll(() => types('node', 'status'), patiently).toMatchObject({ trading: 'possible' });
+const untilTrading = () => expect.poll(() => cli('node', 'status'), patiently).toMatchObject({ trading: 'possible' });
 
-async function applicationOf({ home }: Member): Promise<string> {
-  const applications: { applicationId: string; name: string }[] = await typist(run)('member', 'list', '--network-home', maker.home);
+async function applicationOf({ home }: CliMember): Promise<string> {
+  const applications: { applicationId: string; name: string }[] = await jsonCli(run)('member', 'list', '--network-home', maker.home);
   return applications.find(({ name }) => home.endsWith(name))?.applicationId ?? '';
 }
 
-async function signersOf(member: Member) {
-  const seed = await seedOfPhrase((await member.types('identity', 'phrase')).phrase);
+async function signersOf(member: CliMember) {
+  const seed = await seedOfPhrase((await member.cli('identity', 'phrase')).phrase);
   return { pseudonym: pseudonymSigner(pseudonymKeys(seed, 0)), applicant: keySigner(applicantKey(seed)) };
 }
 
@@ -62,8 +62,8 @@ async function tokenOf(signer: RequestSigner): Promise<string> {
   return JSON.parse((await fetchToken(signer)).text).token;
 }
 
-function verify(...words: string[]) {
-  return vouchsafe(['verify', '--block', '1', '--genesis', join(maker.home, 'genesis.json'), '--node', `${card.url}/chain`, ...words]);
+function verify(...args: string[]) {
+  return vouchsafe(['verify', '--block', '1', '--genesis', join(maker.home, 'genesis.json'), '--node', `${card.url}/chain`, ...args]);
 }
 
 beforeAll(async () => {
@@ -111,7 +111,7 @@ async function routesOpenTo(signer: RequestSigner | undefined): Promise<string[]
 
 test("a stranger can reach only the expected routes of the node's services", async () => {
   await untilTrading();
-  expect(await types('node', 'status')).toMatchObject({ chain: 'closed' });
+  expect(await cli('node', 'status')).toMatchObject({ chain: 'closed' });
   expect(routes.size).toBeGreaterThan(80);
   expect(await routesOpenTo(undefined)).toEqual([...publicRoutes, ...storingRoutes].sort());
   expect(await routesOpenTo(keySigner(strangersKey))).toEqual([...publicRoutes, ...storingRoutes, ...applicantsRoutes].sort());
@@ -162,28 +162,28 @@ test('an auditor verifies blocks until the operator takes the access back', asyn
   const network = ['--network', join(maker.home, 'network.json')];
   expect((await verify(...network)).errors).toContain("ask the operator for an auditor's access file");
   const file = join(folder, 'first.vouchsafe-access');
-  const { auditorId } = await types('node', 'auditor', 'add', '--for', 'Audit Ltd', '--out', file);
-  expect(await types('node', 'auditor', 'list')).toMatchObject([{ auditorId, name: 'Audit Ltd' }]);
+  const { auditorId } = await cli('node', 'auditor', 'add', '--for', 'Audit Ltd', '--out', file);
+  expect(await cli('node', 'auditor', 'list')).toMatchObject([{ auditorId, name: 'Audit Ltd' }]);
   expect(await verify('--access', file)).toMatchObject({ code: 0, output: expect.stringContaining('which is a quorum') });
   expect(await vouchsafe(['network', 'misbehaviour', ...network, '--access', file])).toMatchObject({ code: 0 });
 
   // The backup has this auditor, and lacks every later member.
-  await types('backup', 'save', ...backup);
-  await types('node', 'auditor', 'remove', auditorId);
-  expect(await types('node', 'auditor', 'list')).toEqual([]);
+  await cli('backup', 'save', ...backup);
+  await cli('node', 'auditor', 'remove', auditorId);
+  expect(await cli('node', 'auditor', 'list')).toEqual([]);
   expect((await verify('--access', file)).errors).toContain('does not know you');
 });
 
 test('an applicant can read the chain once approved, and is not shown as offline while it waits', async () => {
   bolt = memberAt(join(folder, 'Bolt'), run);
-  await bolt.types('join', '--network', join(maker.home, 'network.json'), '--name', 'Bolt');
+  await bolt.cli('join', '--network', join(maker.home, 'network.json'), '--name', 'Bolt');
   expect((await browse(bolt)).errors).toContain('your application waits for approval');
-  expect(await bolt.types('status')).toMatchObject({ connection: { state: 'working' } });
+  expect(await bolt.cli('status')).toMatchObject({ connection: { state: 'working' } });
   await decide('refuse', bolt);
   expect((await browse(bolt)).errors).toContain('your application was refused');
   await decide('approve', bolt);
   expect(await browse(bolt)).toMatchObject({ code: 0 });
-  await bolt.types('identity', 'enrol', '--count', '1');
+  await bolt.cli('identity', 'enrol', '--count', '1');
 });
 
 test('all readers get the same token, which survives a restart, expires in ten minutes, and is never logged', async () => {
@@ -202,32 +202,32 @@ test('all readers get the same token, which survives a restart, expires in ten m
 test('a delegate, a home restored from the recovery phrase and a home with a wrong clock can all read the chain', async () => {
   const gateway = memberAt(join(folder, 'gateway'), { passphrase: 'the passphrase of a backup' });
   const secret = ['--delegate-passphrase-file', join(folder, 'secret')];
-  await acme.types('delegate', 'create', gateway.home, '--coins', '1', ...secret);
-  expect(await gateway.types('request', 'browse')).toEqual([]);
+  await acme.cli('delegate', 'create', gateway.home, '--coins', '1', ...secret);
+  expect(await gateway.cli('request', 'browse')).toEqual([]);
 
-  const { phrase } = await acme.types('identity', 'phrase');
+  const { phrase } = await acme.cli('identity', 'phrase');
   const again = memberAt(join(folder, 'again'), run);
-  await typist({ ...run, phrase })('join', '--restore', '--network', join(maker.home, 'network.json'), '--home', again.home);
-  await again.types('identity', 'restore');
-  expect((await again.types('identity', 'show')).pseudonyms).toHaveLength(1);
+  await jsonCli({ ...run, phrase })('join', '--restore', '--network', join(maker.home, 'network.json'), '--home', again.home);
+  await again.cli('identity', 'restore');
+  expect((await again.cli('identity', 'show')).pseudonyms).toHaveLength(1);
 
   const yesterday = `--import=data:text/javascript,const%20now=Date.now;Date.now=()=>now()-${DAY_MS}`;
   const environment = { NODE_OPTIONS: `${process.env.NODE_OPTIONS} ${yesterday}` };
-  expect(await typist({ ...run, environment })('request', 'browse', '--home', acme.home)).toEqual([]);
+  expect(await jsonCli({ ...run, environment })('request', 'browse', '--home', acme.home)).toEqual([]);
 });
 
 test('a member that is missing from a restored network reapplies automatically, and reconciles after the approval', async () => {
   await maker.stop();
   const home = join(folder, 'restored');
-  await typist(run)('backup', 'restore', ...backup, '--home', home);
+  await jsonCli(run)('backup', 'restore', ...backup, '--home', home);
   maker = await startTestNode(folder, 'Maker', { home });
   await untilTrading();
-  expect(await types('node', 'auditor', 'list')).toEqual([]);
+  expect(await cli('node', 'auditor', 'list')).toEqual([]);
   expect(await applicationOf(bolt)).toBe('');
 
   expect((await browse(bolt)).errors).toContain('the network was restored from a backup');
   await decide('approve', bolt);
-  await expect.poll(async () => (await bolt.types('network', 'reconcile')).state, patiently).toBe('done');
+  await expect.poll(async () => (await bolt.cli('network', 'reconcile')).state, patiently).toBe('done');
   expect(await fetchToken((await signersOf(bolt)).pseudonym)).toMatchObject({ status: 200 });
 });
 
@@ -254,11 +254,11 @@ test('a host in a forged network file gets no signed request, even if its certif
 
 test('members switch to a new certificate, automatically or with the new network file', async () => {
   await browse(acme);
-  await types('node', 'move', '--host', '127.0.0.1', '--new-certificate');
+  await cli('node', 'move', '--host', '127.0.0.1', '--new-certificate');
   card = await ownNodeCard(maker.home);
   const { text } = await networkIn(maker.home);
   // A process of its own has no route to the node's local port, and so meets the certificate.
-  const alone = (member: Member, ...words: string[]) => vouchsafeProcess([...words, '--home', member.home], run);
+  const alone = (member: CliMember, ...args: string[]) => vouchsafeProcess([...args, '--home', member.home], run);
   expect(await alone(bolt, 'request', 'browse')).toMatchObject({ code: 0 });
   expect(await alone(acme, 'network', 'use', join(maker.home, 'network.json'))).toMatchObject({ code: 0 });
   for (const { home } of [bolt, acme]) expect((await networkIn(home)).text).toBe(text);

@@ -14,7 +14,7 @@ test('a lone node holds a ceremony without its public name, and shows the progre
   await enableTinyCeremonies(folder);
   const { home, stop } = await foundTestNode(folder, 'Maker');
   onTestFinished(() => stop().then(() => rmSync(folder, { recursive: true })));
-  const status = () => memberAt(home, { passphrase }).types('node', 'status');
+  const status = () => memberAt(home, { passphrase }).cli('node', 'status');
   const patiently = { timeout: 300_000, interval: 2000 };
   await expect.poll(status, patiently).toMatchObject({ trading: 'possible' });
 

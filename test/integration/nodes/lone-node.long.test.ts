@@ -12,12 +12,12 @@ import { readServiceDescription } from '../../../core/services/hosting/service-d
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { usageOf } from '../../bench/feeds/usage.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, sell } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, sell } from '../../kit/commands/typing-member.ts';
 import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { startNginx } from '../../kit/nodes/nginx.ts';
 import { nodePassphrase as passphrase, startTestNode } from '../../kit/nodes/nodes.ts';
 import { nodeUnits } from '../../kit/nodes/systemd-units.ts';
-import { admitAtNodes, agree, type Company, pay, types } from '../../kit/released/released-nodes.ts';
+import { admitAtNodes, agree, type Company, cli, pay } from '../../kit/released/released-nodes.ts';
 import { writeCertificate } from '../../kit/services/certificate.ts';
 
 const patiently = { timeout: 300_000, interval: 1000 };
@@ -30,12 +30,12 @@ const maker: Company = { home: join(folder, 'restored'), program: { passphrase }
 const backup = [join(folder, 'maker.backup'), '--backup-passphrase-file', join(folder, 'secret')];
 writeFileSync(join(folder, 'secret'), 'the passphrase of a backup', { mode: 0o600 });
 let node: ReturnType<typeof begin> | undefined;
-let owner: Member;
-let buyer: Member;
+let owner: CliMember;
+let buyer: CliMember;
 
 const ledgersOf = ({ home }: Company) => globSync('{.,validators}/validator-*/ledger', { cwd: home });
 const expectTrading = (company: Company) =>
-  expect.poll(() => types(company, 'node', 'status'), patiently).toMatchObject({ trading: 'possible' });
+  expect.poll(() => cli(company, 'node', 'status'), patiently).toMatchObject({ trading: 'possible' });
 
 async function start({ home }: Company, ...options: string[]) {
   node = begin(['node', 'up', ...options, '--home', home], { passphrase });
@@ -70,17 +70,17 @@ test('roles that see only their own homes admit members, and keep two ledgers', 
   owner = await admitAtNodes([first], 'Acme', program);
   buyer = await admitAtNodes([first], 'Bolt', program);
   for (const member of [owner, buyer])
-    await expect.poll(async () => Number((await member.types('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
-  await types(first, 'backup', 'save', ...backup);
+    await expect.poll(async () => Number((await member.cli('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
+  await cli(first, 'backup', 'save', ...backup);
   expect(ledgersOf(first)).toHaveLength(2);
   expect(units.map(({ log }) => log()).join()).not.toMatch(/service-failed|EROFS/);
 });
 
 test('a restored node serves its members, and returns to two ledgers', async () => {
-  await types(maker, 'backup', 'restore', ...backup);
+  await cli(maker, 'backup', 'restore', ...backup);
   await start(maker);
   await expectTrading(maker);
-  await types(maker, 'network', 'fund', (await owner.types('identity', 'show')).pseudonyms[0].address, '1');
+  await cli(maker, 'network', 'fund', (await owner.cli('identity', 'show')).pseudonyms[0].address, '1');
   await expect.poll(() => ledgersOf(maker), patiently).toHaveLength(2);
   expect(ledgersOf(maker)).toContain(join('validators', 'validator-1', 'ledger'));
 });
@@ -88,9 +88,9 @@ test('a restored node serves its members, and returns to two ledgers', async () 
 test('members follow a node that moves from this machine to a host name behind nginx, and trade there', async () => {
   const [port, listen] = (await freePorts(2)) as [number, number];
   const behindNginx = ['--port', `${port}`, '--reverse-proxy', '127.0.0.1', '--listen', `127.0.0.1:${listen}`];
-  await types(maker, 'node', 'move', '--host', 'localhost', ...behindNginx);
+  await cli(maker, 'node', 'move', '--host', 'localhost', ...behindNginx);
   // Until the new address answers, members stay with the former one.
-  await owner.types('catalogue', 'list');
+  await owner.cli('catalogue', 'list');
   expect((await networkIn(owner.home)).network.pkg.url).toMatch(/^http:/);
 
   const nginx = await startNginx(join(folder, 'nginx'), port, listen);
@@ -99,16 +99,16 @@ test('members follow a node that moves from this machine to a host name behind n
   for (const { home } of [owner, buyer]) expect((await networkIn(home)).network.pkg.url).toBe(`https://localhost:${port}/authority`);
 
   const [direct] = await freePorts(1);
-  await types(maker, 'node', 'move', '--host', '127.0.0.1', '--port', `${direct}`, '--direct');
+  await cli(maker, 'node', 'move', '--host', '127.0.0.1', '--port', `${direct}`, '--direct');
   // nginx must serve the former address until each member has followed.
   for (const member of [owner, buyer]) {
-    const pkgUrl = () => member.types('status').then(async () => (await networkIn(member.home)).network.pkg.url);
+    const pkgUrl = () => member.cli('status').then(async () => (await networkIn(member.home)).network.pkg.url);
     await expect.poll(pkgUrl, patiently).toBe(`https://127.0.0.1:${direct}/authority`);
   }
 });
 
 test('the company holds a ceremony alone', async () => {
-  await types(maker, 'node', 'ceremony', publicFile);
+  await cli(maker, 'node', 'ceremony', publicFile);
   const contributors = async () => (await networkIn(maker.home)).network.markets.at(-1)?.ceremony?.contributors;
   await expect.poll(contributors, patiently).toMatchObject([{ name: 'Maker' }]);
 });
@@ -119,7 +119,7 @@ test('a second company joins, and the first validators retire', async () => {
   const second = { home: birch.home, program: maker.program };
   await agree(['node', 'add', birch.address], maker, second);
   const half = { state: 'working', validators: { running: 6, all: 6 } };
-  await expect.poll(() => types(second, 'node', 'status'), patiently).toMatchObject({ companies: [half, half] });
+  await expect.poll(() => cli(second, 'node', 'status'), patiently).toMatchObject({ companies: [half, half] });
   const { validatorPort } = (await readNode(maker.home)).place;
   expect(await readServiceDescription(join(maker.home, 'validators', 'validator-1'))).toMatchObject({
     listenForPeers: { port: validatorPort },

@@ -9,14 +9,14 @@ import { foundedFile } from '../../../core/services/company/node-folder.ts';
 import { readServiceDescription } from '../../../core/services/hosting/service-description.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, sell, typist } from '../../kit/commands/typing-member.ts';
+import { draft, jsonCli, sell } from '../../kit/commands/typing-member.ts';
 import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
 
 const patiently = { timeout: 120_000, interval: 500 };
 const folder = mkdtempSync(join(tmpdir(), 'lone-node-'));
 const run = { passphrase: nodePassphrase };
-const types = (...words: string[]) => typist(run)(...words, '--home', maker.home);
+const cli = (...args: string[]) => jsonCli(run)(...args, '--home', maker.home);
 let maker: TestNode;
 
 afterAll(async () => {
@@ -29,7 +29,7 @@ test('refuses a taken port and a bad name before it creates anything', async () 
   const [port] = (await freePorts(1)) as [number];
   const other = createServer().listen(port);
   onTestFinished(() => void other.close());
-  const found = (...words: string[]) => vouchsafe(['node', 'up', '--found', '--host', 'maker.invalid', ...words, '--home', home], run);
+  const found = (...args: string[]) => vouchsafe(['node', 'up', '--found', '--host', 'maker.invalid', ...args, '--home', home], run);
   expect((await found('--name', 'Maker', '--port', `${port}`)).errors).toMatch(/Another program uses port.*--reverse-proxy/s);
   expect((await found('--name', 'two\nlines')).errors).toContain('one line');
   expect(existsSync(home)).toBe(false);
@@ -55,7 +55,7 @@ test('resumes after a failed write, lists every service at one port, keeps two l
 });
 
 test('works although it cannot reach its own host name, and repeating the founding changes nothing', async () => {
-  await expect.poll(() => types('node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
+  await expect.poll(() => cli('node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
   const before = (await networkIn(maker.home)).text;
   const { output } = await vouchsafe(['node', 'up', '--found', '--name', 'Maker', '--no-start', '--home', maker.home], run);
   expect(output).toContain(`Members must reach ${new URL(maker.card.url).host}.`);
@@ -66,14 +66,14 @@ test('works although it cannot reach its own host name, and repeating the foundi
 test('moves to another name, pays starting coins by itself, and serves a trade', async () => {
   const invite = () => vouchsafe(['node', 'invite', '--for', 'Early', '--out', join(folder, 'early'), '--home', maker.home], run);
   expect(await invite()).toMatchObject({ code: 0, errors: '' });
-  await types('node', 'move', '--host', '127.0.0.1');
+  await cli('node', 'move', '--host', '127.0.0.1');
   expect((await invite()).errors).toContain(`former address ${new URL(maker.card.url).host}`);
-  const validators: { host: string }[] = await types('network', 'members', 'list');
+  const validators: { host: string }[] = await cli('network', 'members', 'list');
   expect(validators.map(({ host }) => host)).toEqual(new Array(12).fill('127.0.0.1'));
 
   const company = { home: maker.home, program: run };
   const [owner, buyer] = [await admitAtNodes([company], 'Acme', run), await admitAtNodes([company], 'Bolt', run)];
   for (const member of [owner, buyer])
-    await expect.poll(async () => Number((await member.types('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
+    await expect.poll(async () => Number((await member.cli('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
   await sell(owner, buyer, await draft(owner));
 });

@@ -31,12 +31,12 @@ async function stopAll(): Promise<void> {
   await Promise.all(started.splice(0).map((node) => node.stop()));
 }
 
-function attempt({ home }: { home: string }, ...words: string[]) {
-  return vouchsafe([...words, '--home', home, '--json'], { passphrase: nodePassphrase });
+function attempt({ home }: { home: string }, ...args: string[]) {
+  return vouchsafe([...args, '--home', home, '--json'], { passphrase: nodePassphrase });
 }
 
-async function run(node: { home: string }, ...words: string[]): Promise<{ id: Hex; state: string; words: string; address: string }> {
-  const { code, output, errors } = await attempt(node, ...words);
+async function run(node: { home: string }, ...args: string[]): Promise<{ id: Hex; state: string; words: string; address: string }> {
+  const { code, output, errors } = await attempt(node, ...args);
   expect(code, output + errors).toBe(0);
   return JSON.parse(output);
 }

@@ -19,12 +19,12 @@ import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
 import { passValidators } from '../../../core/services/founding/hand-over.ts';
 import { changeResponseSchema } from '../../../core/sharing/authorities/changes/document.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 
 const run = { passphrase: nodePassphrase };
 const patience = { timeout: 200_000, interval: 200 };
-const types = ({ home }: TestNode, ...words: string[]) => typist(run)(...words, '--home', home);
+const cli = ({ home }: TestNode, ...args: string[]) => jsonCli(run)(...args, '--home', home);
 
 async function startNodes<const Names extends string[]>(...names: Names) {
   const folder = mkdtempSync(join(tmpdir(), 'node-founding-'));
@@ -39,25 +39,25 @@ async function startNodes<const Names extends string[]>(...names: Names) {
 
 async function admit(name: string, companies: readonly [TestNode, TestNode]) {
   const member = memberAt(join(companies[0].home, '..', name), run);
-  const { applicationId } = await member.types('join', '--network', join(companies[0].home, 'network.json'), '--name', name);
-  for (const { home } of companies) await typist(run)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', home);
-  await member.types('identity', 'enrol', '--count', '1');
+  const { applicationId } = await member.cli('join', '--network', join(companies[0].home, 'network.json'), '--name', name);
+  for (const { home } of companies) await jsonCli(run)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', home);
+  await member.cli('identity', 'enrol', '--count', '1');
   return member;
 }
 
 test('three companies start again without a lost fourth, and trade while the first founder is offline', async () => {
   const [alder, birch, cedar, dogwood] = await startNodes('Alder', 'Birch', 'Cedar', 'Dogwood');
-  const ofFour = await types(alder, 'node', 'found', birch.address, cedar.address, dogwood.address, '--no-wait');
-  for (const node of [birch, cedar, dogwood]) await types(node, 'authorities', 'approve', ofFour.id);
+  const ofFour = await cli(alder, 'node', 'found', birch.address, cedar.address, dogwood.address, '--no-wait');
+  for (const node of [birch, cedar, dogwood]) await cli(node, 'authorities', 'approve', ofFour.id);
   // By then the founders have shares, and the chain has blocks.
   await expect.poll(() => alder.events.filter(({ event }) => event === 'founding-deployed').length, patience).toBeGreaterThan(1);
   await dogwood.stop();
 
-  const ofThree = await types(alder, 'node', 'found', birch.address, cedar.address, '--no-wait');
+  const ofThree = await cli(alder, 'node', 'found', birch.address, cedar.address, '--no-wait');
   expect(ofThree.words).toContain('With three companies');
-  for (const node of [birch, cedar]) await types(node, 'authorities', 'approve', ofThree.id);
-  await types(alder, 'node', 'found', birch.address, cedar.address);
-  expect(await types(birch, 'authorities', 'approve')).toContainEqual(expect.objectContaining({ id: ofFour.id, state: 'dropped' }));
+  for (const node of [birch, cedar]) await cli(node, 'authorities', 'approve', ofThree.id);
+  await cli(alder, 'node', 'found', birch.address, cedar.address);
+  expect(await cli(birch, 'authorities', 'approve')).toContainEqual(expect.objectContaining({ id: ofFour.id, state: 'dropped' }));
 
   await dogwood.start();
   const refusal = async (from: TestNode, to: TestNode) => (await vouchsafe(['node', 'found', to.address, '--home', from.home], run)).errors;
@@ -95,7 +95,7 @@ test('a founder takes no step that the approved plan does not cover', async () =
   const consents = [];
   for (const node of [alder, birch]) {
     expect(await invite(node)).toBe('waiting');
-    await types(node, 'authorities', 'approve', id);
+    await cli(node, 'authorities', 'approve', id);
     consents.push(await invite(node));
   }
   expect(await invite(birch, { settings: { ...settings, name: 'Other' } }, consents)).toBe('waiting');

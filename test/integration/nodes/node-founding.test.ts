@@ -14,15 +14,15 @@ import { networkIn } from '../../../core/services/network/renewal.ts';
 import { matchesFounding } from '../../../core/sharing/authorities/founding-file.ts';
 import type { Network, TradeMarket } from '../../../core/sharing/network-file.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { typist } from '../../kit/commands/typing-member.ts';
+import { jsonCli } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
 
 const COIN = 10n ** 18n;
 const folder = mkdtempSync(join(tmpdir(), 'node-founding-'));
 const run = { passphrase: nodePassphrase };
-const types = ({ home }: TestNode, ...words: string[]) => typist(run)(...words, '--home', home);
-const propose = (...words: string[]) => vouchsafe(['node', 'found', ...words, '--no-wait', '--home', alder.home], run);
+const cli = ({ home }: TestNode, ...args: string[]) => jsonCli(run)(...args, '--home', home);
+const propose = (...args: string[]) => vouchsafe(['node', 'found', ...args, '--no-wait', '--home', alder.home], run);
 let alder: TestNode;
 let birch: TestNode;
 
@@ -43,10 +43,10 @@ test('refuses a founding with one company, a founder that is listed twice, and a
 });
 
 test('shows both companies the same code and the limits of a two-company network, and starts no chain after a refusal', async () => {
-  const { id, code, words } = await types(alder, 'node', 'found', birch.address, '--no-wait');
+  const { id, code, words } = await cli(alder, 'node', 'found', birch.address, '--no-wait');
   expect(words).toContain(code);
   expect(words).toContain('With two companies, trading stops while either is offline.');
-  expect(await types(birch, 'authorities', 'approve', id, '--refuse')).toMatchObject({ words, proposer: 'Alder', needed: 2 });
+  expect(await cli(birch, 'authorities', 'approve', id, '--refuse')).toMatchObject({ words, proposer: 'Alder', needed: 2 });
   const repeated = async () => (await propose(birch.address)).output;
   await expect.poll(repeated, { timeout: 60_000, interval: 500 }).toContain('Birch refused the founding.');
   expect(await repeated()).toContain(id);
@@ -55,15 +55,13 @@ test('shows both companies the same code and the limits of a two-company network
 
 test('founds the network by itself after one approval and a restart', async () => {
   await alder.stop();
-  const [{ id }] = await types(birch, 'authorities', 'approve');
-  await types(birch, 'authorities', 'approve', id);
+  const [{ id }] = await cli(birch, 'authorities', 'approve');
+  await cli(birch, 'authorities', 'approve', id);
   await alder.start();
   await expect.poll(() => existsSync(join(birch.home, 'network.json')), { timeout: 200_000 }).toBe(true);
-  expect(await types(alder, 'node', 'found', birch.address)).toMatchObject({ founded: true });
+  expect(await cli(alder, 'node', 'found', birch.address)).toMatchObject({ founded: true });
   expect((await networkIn(alder.home)).text).toBe((await networkIn(birch.home)).text);
-  await expect
-    .poll(() => types(birch, 'authorities', 'approve'), { timeout: 60_000, interval: 500 })
-    .toMatchObject([{ id, state: 'done' }]);
+  await expect.poll(() => cli(birch, 'authorities', 'approve'), { timeout: 60_000, interval: 500 }).toMatchObject([{ id, state: 'done' }]);
 });
 
 test('the companies share the validators and the treasury, and have coins for their accounts', async ({ onTestFinished }) => {
@@ -96,15 +94,15 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
 // This comes before the moves, after which the roles restart at times of their own.
 test('a node reports its health, and keeps a webhook that accepts its test', async () => {
   await expect
-    .poll(() => types(birch, 'network', 'health'), { timeout: 60_000, interval: 500 })
+    .poll(() => cli(birch, 'network', 'health'), { timeout: 60_000, interval: 500 })
     .toMatchObject({ trading: 'possible', findings: [{ code: 'backup-missing' }, { code: 'development-keys' }] });
   const hook = await startWebhookServer();
   writeFileSync(join(folder, 'url'), hook.url);
-  expect(await types(birch, 'webhook', 'set', '--url-file', join(folder, 'url'))).toEqual({ host: hook.host, waiting: 0, failure: null });
+  expect(await cli(birch, 'webhook', 'set', '--url-file', join(folder, 'url'))).toEqual({ host: hook.host, waiting: 0, failure: null });
   expect(hook.posts).toMatchObject([{ sender: expect.stringContaining('Birch') }]);
   hook.status = 404;
   expect((await vouchsafe(['webhook', 'test', '--home', birch.home], run)).errors).toContain('answered with the status 404');
-  expect(await types(birch, 'webhook', 'remove')).toMatchObject({ host: null });
+  expect(await cli(birch, 'webhook', 'remove')).toMatchObject({ host: null });
 });
 
 test('a refused move does not touch the node', async () => {
@@ -130,7 +128,7 @@ test('a move that is stopped at a taken port restores the address and the certif
 test('`node status` shows both companies, also while the own node is stopped', async () => {
   const working = { state: 'working', validators: { running: 6, all: 6 }, storage: { running: 2, all: 2 } };
   await expect
-    .poll(() => types(birch, 'node', 'status'), { timeout: 60_000, interval: 500 })
+    .poll(() => cli(birch, 'node', 'status'), { timeout: 60_000, interval: 500 })
     .toMatchObject({ membership: 'listed', authorityError: null, companies: [working, working], switchOff: { answer: 'no' } });
   await birch.stop();
   const { output } = await vouchsafe(['node', 'status', '--home', birch.home], run);

@@ -8,14 +8,14 @@ import { roleNames } from '../../../core/services/company/node-folder.ts';
 import { createNode, prepareMove } from '../../../core/services/node/creation.ts';
 import { usageOf } from '../../bench/feeds/usage.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { typist } from '../../kit/commands/typing-member.ts';
+import { jsonCli } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase as passphrase, startTestNode } from '../../kit/nodes/nodes.ts';
 import { nodeUnits } from '../../kit/nodes/systemd-units.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 
 const patiently = { timeout: 180_000, interval: 1000 };
 const folder = mkdtempSync(join(tmpdir(), 'node-hosting-'));
-const types = typist({ passphrase });
+const cli = jsonCli({ passphrase });
 const backups = join(folder, 'backups');
 const secret = ['--backup-passphrase-file', join(folder, 'secret')] as const;
 mkdirSync(backups);
@@ -53,9 +53,9 @@ test('roles that see only their own homes found a network', async () => {
       patiently,
     )
     .toBe(2);
-  const { id } = await types('node', 'found', address, '--no-wait', '--home', systemd.home);
-  await expect.poll(() => types('authorities', 'approve', id, '--home', home), patiently).toMatchObject({ id });
-  await types('node', 'found', address, '--home', systemd.home);
+  const { id } = await cli('node', 'found', address, '--no-wait', '--home', systemd.home);
+  await expect.poll(() => cli('authorities', 'approve', id, '--home', home), patiently).toMatchObject({ id });
+  await cli('node', 'found', address, '--home', systemd.home);
   expect(logs().join()).not.toMatch(/service-failed|EROFS/);
 });
 
@@ -88,7 +88,7 @@ test('`node up` refuses another host for a node that the network lists', async (
 });
 
 test('one of two nodes returns from a scheduled backup with its validators, and the chain goes on', async () => {
-  await types('backup', 'schedule', 'set', '--folder', backups, ...secret, '--home', home);
+  await cli('backup', 'schedule', 'set', '--folder', backups, ...secret, '--home', home);
   await expect.poll(alder.transcript, patiently).toContain('backup-saved');
   expect(readdirSync(join(home, 'validators', 'copies'))).toEqual([]);
   await pay(home);
@@ -128,8 +128,8 @@ async function restoreAndPay(restored: string): Promise<void> {
 /** A payment needs both authorities, and the validators of both companies. */
 async function pay(proposer: string): Promise<void> {
   await vouchsafe(['network', 'fund', birch.card.operatorAccount, '1', '--home', proposer], { passphrase });
-  const proposals = (): Promise<{ id: string; state: string }[]> => types('authorities', 'approve', '--home', systemd.home);
+  const proposals = (): Promise<{ id: string; state: string }[]> => cli('authorities', 'approve', '--home', systemd.home);
   const { id = '' } = (await proposals()).find(({ state }) => state === 'waiting') ?? {};
-  await types('authorities', 'approve', id, '--home', systemd.home);
+  await cli('authorities', 'approve', id, '--home', systemd.home);
   await expect.poll(async () => (await proposals()).find((proposal) => proposal.id === id)?.state, patiently).toBe('done');
 }

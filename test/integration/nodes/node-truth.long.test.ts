@@ -35,8 +35,8 @@ async function start(name: string, home = join(folder, name)) {
   return { ...node, time, clock, url, validator: new ValidatorClient(url, 30_000) };
 }
 
-async function run({ home }: { home: string }, ...words: string[]) {
-  const { code, output, errors } = await vouchsafe([...words, '--home', home, '--json'], { passphrase: nodePassphrase });
+async function run({ home }: { home: string }, ...args: string[]) {
+  const { code, output, errors } = await vouchsafe([...args, '--home', home, '--json'], { passphrase: nodePassphrase });
   expect(code, output + errors).toBe(0);
   return JSON.parse(output);
 }

@@ -7,10 +7,10 @@ import { probeCertificate } from '../../../core/adapters/http/certificates/certi
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import type { Network } from '../../../core/sharing/network-file.ts';
 import { begin, type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { admit, draft, type Member, sell } from '../../kit/commands/typing-member.ts';
+import { admit, type CliMember, draft, sell } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { nodePassphrase as passphrase } from '../../kit/nodes/nodes.ts';
-import { admitAtNodes, type Company, types } from '../../kit/released/released-nodes.ts';
+import { admitAtNodes, type Company, cli } from '../../kit/released/released-nodes.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
@@ -26,9 +26,9 @@ const firstPort = await freePortsInARow(31);
 const origin = `https://127.0.0.1:${firstPort + 29}`;
 let node: ReturnType<typeof begin> | undefined;
 let before: Network;
-let rita: Member;
+let rita: CliMember;
 
-const refusal = async (...words: string[]) => (await vouchsafe([...words, '--home', home], current)).errors;
+const refusal = async (...args: string[]) => (await vouchsafe([...args, '--home', home], current)).errors;
 
 afterEach(({ task }) => {
   if (task.result?.state === 'fail') process.stderr.write(`${node?.transcript().slice(-6000)}\n`);
@@ -39,7 +39,7 @@ afterAll(async () => {
 });
 
 test('`node up --found` refuses a running network, and converts a stopped one', async () => {
-  await types({ home, program: released }, 'network', 'create', '--host', '127.0.0.1', '--first-port', `${firstPort}`);
+  await cli({ home, program: released }, 'network', 'create', '--host', '127.0.0.1', '--first-port', `${firstPort}`);
   const network = await serve(['network', 'start', '--home', home], 17, released);
   const found = ['node', 'up', '--found', '--name', 'Maker', '--port', `${firstPort + 29}`, '--validator-port', `${firstPort + 30}`];
   try {
@@ -52,14 +52,14 @@ test('`node up --found` refuses a running network, and converts a stopped one', 
 
   node = begin([...found, '--home', home], current);
   await node.says('--hand-over');
-  await expect.poll(() => types(operator, 'node', 'status'), patiently).toMatchObject({ membership: 'unlisted', trading: 'possible' });
+  await expect.poll(() => cli(operator, 'node', 'status'), patiently).toMatchObject({ membership: 'unlisted', trading: 'possible' });
   expect(await refusal('node', 'close-old-ports')).toContain('has not moved to one port');
 });
 
 test('the hand-over lists the one port first, and the old ports still serve', async () => {
-  const { address } = await types(operator, 'node', 'status');
+  const { address } = await cli(operator, 'node', 'status');
   expect(await refusal('node', 'add', address)).toContain('HAND_OVER_NEEDS_CONFIRMATION');
-  await types(operator, 'node', 'add', address, '--hand-over');
+  await cli(operator, 'node', 'add', address, '--hand-over');
   await expect
     .poll(async () => (await networkIn(home)).network.chain.rpcUrls, patiently)
     .toEqual([`${origin}/chain`, ...before.chain.rpcUrls]);
@@ -67,7 +67,7 @@ test('the hand-over lists the one port first, and the old ports still serve', as
 
   // A command gives the renewal three seconds, which a busy computer can miss.
   const knownAuthority = async () => {
-    await rita.types('status');
+    await rita.cli('status');
     return (await networkIn(rita.home)).network.pkg.url;
   };
   await expect.poll(knownAuthority, patiently).toBe(`${origin}/authority`);
@@ -75,13 +75,13 @@ test('the hand-over lists the one port first, and the old ports still serve', as
 
 test('after the old ports are closed, a member on 0.3.0 sells to a member on the current version', async () => {
   expect(await refusal('node', 'close-old-ports')).toContain('--lock-out-older-members');
-  await types(operator, 'node', 'close-old-ports', '--lock-out-older-members');
+  await cli(operator, 'node', 'close-old-ports', '--lock-out-older-members');
   expect((await networkIn(home)).network.chain.rpcUrls).toEqual([`${origin}/chain`]);
   for (const url of [before.pkg.url, ...before.proxies.map((proxy) => proxy.url), ...before.chain.rpcUrls])
     await expect.poll(() => probeCertificate({ url, authority: before.authority }), patiently).not.toBe('trusted');
 
-  await expect.poll(() => types(operator, 'node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
+  await expect.poll(() => cli(operator, 'node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
   const nina = await admitAtNodes([operator], 'Nina', current);
-  await expect.poll(async () => Number((await nina.types('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
+  await expect.poll(async () => Number((await nina.cli('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
   await sell(rita, nina, await draft(rita));
 });

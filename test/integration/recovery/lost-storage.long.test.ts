@@ -9,8 +9,8 @@ import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { noteOfferRead } from '../../../core/services/member/buying/purchases/offers-read.ts';
 import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
@@ -36,10 +36,10 @@ let open: bigint;
 let phrases: { owner: string; buyer: string };
 
 const at = (...names: string[]) => join(net.folder, ...names);
-const offersTo = async (person: Participant) => (await person.index.offers({ buyers: [person.keysOf(0).account.address] })).items;
+const offersTo = async (person: OpenHome) => (await person.index.offers({ buyers: [person.keysOf(0).account.address] })).items;
 
-async function programOf(participant: Participant): Promise<MemberProgram> {
-  const program = await openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
+async function programOf(openHome: OpenHome): Promise<MemberProgram> {
+  const program = await openProgram(openHome, { notify: () => undefined, log: () => undefined, translate: english });
   programs.push(program);
   return program;
 }
@@ -48,7 +48,7 @@ async function closePrograms(): Promise<void> {
   for (const program of programs.splice(0)) await program.close();
 }
 
-async function renewed(name: string): Promise<Participant> {
+async function renewed(name: string): Promise<OpenHome> {
   const person = await net.reopen(name);
   await person.renewNetwork(true);
   await person.close();
@@ -61,23 +61,23 @@ async function offered(): Promise<bigint> {
   await publishRequest(net.buyer, requestId);
   const { offerId } = await draftSale(net.owner, requestId, datasetId);
   await advanceSale(net.owner, offerId);
-  const { answer, words } = await net.buyer.trade.offerWords(BigInt(offerId));
+  const { answer, words } = await net.buyer.trade.publishedOffer(BigInt(offerId));
   await noteOfferRead(net.buyer, offerId, describedHash(answer, words));
   return BigInt(offerId);
 }
 
-async function placeOrder(name: string): Promise<Participant> {
+async function placeOrder(name: string): Promise<OpenHome> {
   const person = await net.person(name, entityRoles.consumer);
   const order = await (await programOf(person)).call('order.place', { listing, pseudonymIndex: 0, waitSeconds: 0 }, asCommand);
   orders.set(name, order.requestId);
   return person;
 }
 
-async function restored(name: keyof typeof phrases): Promise<Participant> {
+async function restored(name: keyof typeof phrases): Promise<OpenHome> {
   const config = { home: at(`restored-${name}`), lock: net.lock, artifactFolder: at('fetched-keys') };
   const networkFile = (await networkIn(at('network'))).text;
-  await (await createParticipant({ ...config, networkFile, phrase: phrases[name] })).participant.close();
-  return (await restoreHome(config)).participant;
+  await (await createMemberHome({ ...config, networkFile, phrase: phrases[name] })).openHome.close();
+  return (await restoreHome(config)).openHome;
 }
 
 async function replaceNodes(): Promise<void> {
@@ -153,7 +153,7 @@ test('a new computer gets the data that its buyer has paid for, and the proving 
 
 test('an owner restores a dataset and its listing', async () => {
   const owner = await programOf(await restored('owner'));
-  expect(await owner.member.participant.documents.list('dataset-')).toHaveLength(1);
+  expect(await owner.member.openHome.documents.list('dataset-')).toHaveLength(1);
   expect((await owner.call('listing.mine', { datasetId }, asCommand)).items).toHaveLength(1);
   await closePrograms();
 });

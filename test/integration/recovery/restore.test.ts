@@ -19,8 +19,8 @@ import { datasets } from '../../../core/services/member/data/datasets/datasets.t
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../../core/services/member/data/terms-of-use.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { listDataset, ownListing, unlistDataset } from '../../../core/services/member/market/catalogue/entries.ts';
 import { previewHandlers } from '../../../core/services/member/market/previews/handlers.ts';
 import { claimOf, levelsSent } from '../../../core/services/member/market/previews/previews.ts';
@@ -28,7 +28,7 @@ import { openProgram } from '../../../core/services/member/program/program.ts';
 import { type RestoreProgress, type RestoreReport, restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { requireFree } from '../../../core/services/member/selling/offers/exclusive-offers.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
-import type { Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import type { MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/sharing/document-kinds.ts';
 import { claimIn } from '../../../core/sharing/trade/preview-claim.ts';
@@ -75,7 +75,7 @@ describe('restoring a lost home', () => {
   const at = (...names: string[]) => join(net.folder, ...names);
 
   /** Publishes a request and makes an offer for it. */
-  async function offered(owner: Participant, buyer: Participant): Promise<string> {
+  async function offered(owner: OpenHome, buyer: OpenHome): Promise<string> {
     const deadline = Number(await buyer.trade.timeSeconds()) + 7 * 24 * 3600;
     const terms = { price: ETHER.toString(), deadline, exclusiveUntil: 0, everyReading: false };
     ({ requestId } = await saveRequestDraft(buyer, warm, terms, 0));
@@ -116,10 +116,10 @@ describe('restoring a lost home', () => {
 
   /** Creates a home from only the network file and the recovery phrase. */
   async function createFromPhrase(name: string, phrase: string): Promise<void> {
-    await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
+    await (await createMemberHome({ home: at(name), lock, networkFile, phrase })).openHome.close();
   }
   /** Starts the restore once for each entry of `steps`, and interrupts it at that step. Then runs the restore to its end. */
-  async function restored(name: string, steps: readonly string[]): Promise<{ participant: Participant; report: RestoreReport }> {
+  async function restored(name: string, steps: readonly string[]): Promise<{ openHome: OpenHome; report: RestoreReport }> {
     for (const step of steps) {
       const stop = new AbortController();
       const onProgress = (progress: { step: string; done: number }) => {
@@ -143,11 +143,11 @@ describe('restoring a lost home', () => {
   test("recovers an owner's data and offers, and lets the owner take an offer back", async () => {
     await createFromPhrase('ada-again', adasPhrase);
     spoilCiphertext(at('network', 'proxy-1'));
-    const { participant, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
+    const { openHome, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
     try {
       expect(linesOf(report)).toEqual(
         [
-          ...participant.pseudonyms.map(({ address }) => `pseudonym ${address} enrolled`),
+          ...openHome.pseudonyms.map(({ address }) => `pseudonym ${address} enrolled`),
           `dataset ${datasetId} ready`,
           `offer ${paid} ended`,
           `offer ${sold} offered`,
@@ -157,8 +157,8 @@ describe('restoring a lost home', () => {
       );
       expect(report.missing).toEqual([]);
       expectKindsAsDeclared('owner', 'ada-again');
-      const [dataset] = await datasets(participant);
-      const lost = await openParticipant({ home: at('owner'), lock: net.lock });
+      const [dataset] = await datasets(openHome);
+      const lost = await unlockMemberHome({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
       await lost.close();
       // Some fields are not compared. The PKG issues the identity key again, and the new key differs from the original key.
@@ -166,55 +166,55 @@ describe('restoring a lost home', () => {
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
-      expect(String(await originalIn(participant.folders.ownFiles(datasetId)))).toBe(readFileSync(at('readings.csv'), 'utf8'));
-      expect(await termsOfDataset(participant, datasetId)).toBe(termsHash(TERMS));
-      expect(await ownListing(participant, datasetId)).toMatchObject({ title: 'Oven' });
-      await unlistDataset(participant, datasetId);
-      expect(await ownListing(participant, datasetId)).toBeNull();
-      expect(await levelsSent(participant, datasetId)).toEqual(['rows']);
-      expect((await draftSale(participant, requestId, datasetId, { preview: 'rows' })).offerId).toBe(left);
-      expect(await claimOf(participant, datasetId, 'rows')).toEqual(claimIn((await participant.trade.offerWords(BigInt(open))).words));
-      await takeBack(participant, open);
-      expect((await sales(participant)).find(({ offerId }) => offerId === open)).toMatchObject({ state: 'ended', outcome: 'unsold' });
+      expect(String(await originalIn(openHome.folders.ownFiles(datasetId)))).toBe(readFileSync(at('readings.csv'), 'utf8'));
+      expect(await termsOfDataset(openHome, datasetId)).toBe(termsHash(TERMS));
+      expect(await ownListing(openHome, datasetId)).toMatchObject({ title: 'Oven' });
+      await unlistDataset(openHome, datasetId);
+      expect(await ownListing(openHome, datasetId)).toBeNull();
+      expect(await levelsSent(openHome, datasetId)).toEqual(['rows']);
+      expect((await draftSale(openHome, requestId, datasetId, { preview: 'rows' })).offerId).toBe(left);
+      expect(await claimOf(openHome, datasetId, 'rows')).toEqual(claimIn((await openHome.trade.publishedOffer(BigInt(open))).words));
+      await takeBack(openHome, open);
+      expect((await sales(openHome)).find(({ offerId }) => offerId === open)).toMatchObject({ state: 'ended', outcome: 'unsold' });
     } finally {
-      await participant.close();
+      await openHome.close();
     }
     // Simulates a crash during a restore. The dataset's document is not saved yet, and the dataset's folder still has its temporary name.
-    const opened = await openParticipant({ home: at('ada-again'), lock });
+    const opened = await unlockMemberHome({ home: at('ada-again'), lock });
     await opened.documents.remove(datasetDocument(datasetId));
     await opened.close();
     const folder = at('ada-again', 'datasets', datasetId.slice(2));
     renameSync(folder, `${folder}.check`);
     const repeated = await restoreHome({ home: at('ada-again'), lock });
-    await repeated.participant.close();
+    await repeated.openHome.close();
     expect(repeated.report.restored.filter(({ known }) => !known)).toMatchObject([{ kind: 'dataset', id: datasetId, state: 'ready' }]);
     expect(existsSync(join(folder, 'original'))).toBe(true);
     const again = await restoreHome({ home: at('ada-again'), lock });
-    await again.participant.close();
+    await again.openHome.close();
     expect(again.report.restored.every(({ known }) => known)).toBe(true);
   });
 
   test("recovers a buyer's requests and purchases, without paying twice", async () => {
     await createFromPhrase('carl-again', carlsPhrase);
-    const { participant, report } = await restored('carl-again', ['requirements', 'purchases']);
+    const { openHome, report } = await restored('carl-again', ['requirements', 'purchases']);
     try {
       const lines = linesOf(report);
       for (const line of [`requirement ${requestId} published`, `purchase ${paid} ended`, `purchase ${sold} received`])
         expect(lines).toContain(line);
       expect(report.missing).toEqual([]);
       expectKindsAsDeclared('buyer', 'carl-again');
-      expect(await requests(participant)).toHaveLength(4);
-      expect((await publishRequest(participant, requestId)).state).toBe('published');
-      const shown = await previewHandlers({ participant } as Member)['offer.preview']({ offerId: left }, {} as never);
+      expect(await requests(openHome)).toHaveLength(4);
+      expect((await publishRequest(openHome, requestId)).state).toBe('published');
+      const shown = await previewHandlers({ openHome } as MemberContext)['offer.preview']({ offerId: left }, {} as never);
       expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });
-      await saveBought(participant, paid, at('received.csv'));
-      await writeOriginNote(participant, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
+      await saveBought(openHome, paid, at('received.csv'));
+      await writeOriginNote(openHome, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
       expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
       expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
-      expect(await advanceBuying(participant, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
-      expect(await loadAllPurchases(participant)).toHaveLength(2);
+      expect(await advanceBuying(openHome, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
+      expect(await loadAllPurchases(openHome)).toHaveLength(2);
     } finally {
-      await participant.close();
+      await openHome.close();
     }
   });
 
@@ -229,16 +229,16 @@ describe('restoring a lost home', () => {
     const target = ['backup', 'restore', backup, '--home', at('ada-elsewhere')];
     expect((await command(target, 'a new passphrase', 'another passphrase')).code).toBe(0);
     expect((await command(target, 'a new passphrase', 'another passphrase')).errors).toContain('HOME_FOLDER_OCCUPIED');
-    const participant = await openParticipant({ home: at('ada-elsewhere'), lock: { passphrase: 'a new passphrase' } });
-    expect(participant.phrase).toBe(adasPhrase);
-    expect((await datasets(participant)).map(({ name }) => name)).toEqual(['What Ada calls it']);
-    expect((await (await participant.tables).document(datasetId)).rows).toBe(60);
-    expect(await sales(participant)).toHaveLength(4);
-    await participant.close();
+    const openHome = await unlockMemberHome({ home: at('ada-elsewhere'), lock: { passphrase: 'a new passphrase' } });
+    expect(openHome.phrase).toBe(adasPhrase);
+    expect((await datasets(openHome)).map(({ name }) => name)).toEqual(['What Ada calls it']);
+    expect((await (await openHome.tables).document(datasetId)).rows).toBe(60);
+    expect(await sales(openHome)).toHaveLength(4);
+    await openHome.close();
   });
 
   test('fetches the data of running offers at once, a named dataset on demand, and the rest after a restart and an outage', async () => {
-    const owner = await openParticipant({ home: at('ada-again'), lock });
+    const owner = await unlockMemberHome({ home: at('ada-again'), lock });
     const older: Hex[] = [];
     for (const rows of [10, 11]) {
       const work = await importTable(owner, writeReadings(at(`${rows}.csv`), rows), { pseudonymIndex: 0, units: new Map() });
@@ -255,26 +255,26 @@ describe('restoring a lost home', () => {
 
     await createFromPhrase('ada-quickly', adasPhrase);
     const config = { home: at('ada-quickly'), lock };
-    const { participant, report } = await restoreHome(config, onlyNeeded);
+    const { openHome, report } = await restoreHome(config, onlyNeeded);
     const { host, states } = watchingHost();
-    let program = await openProgram(participant, host);
+    let program = await openProgram(openHome, host);
     try {
       expect(report).toMatchObject({ pending: 2, missing: [] });
-      expect(await datasets(participant)).toMatchObject([{ datasetId }]);
-      expect(await sales(participant)).toHaveLength(5);
+      expect(await datasets(openHome)).toMatchObject([{ datasetId }]);
+      expect(await sales(openHome)).toHaveLength(5);
       expect(await program.call('network.freshness', {})).toMatchObject({ restoredPercent: 0 });
       const twice = await Promise.all([named, named].map((id) => program.call('dataset.get', { datasetId: id })));
       expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
-      expect(await datasets(participant)).toHaveLength(2);
-      const data = { datasetId: named, footprint: await lineageOf(participant, named) };
-      const offerExclusively = () => requireFree(program.member.participant, { exclusiveUntil: 2n ** 40n }, data, true);
+      expect(await datasets(openHome)).toHaveLength(2);
+      const data = { datasetId: named, footprint: await lineageOf(openHome, named) };
+      const offerExclusively = () => requireFree(program.member.openHome, { exclusiveUntil: 2n ** 40n }, data, true);
       await expect(offerExclusively()).rejects.toMatchObject({ code: 'RESTORE_UNFINISHED' });
-      await requireFree(participant, { exclusiveUntil: 0n }, data, false);
+      await requireFree(openHome, { exclusiveUntil: 0n }, data, false);
       await program.call('watch.begin', { path: net.folder });
 
       await program.close();
       for (const proxy of net.services.proxies) await net.stop(proxy);
-      const reopened = await openParticipant(config);
+      const reopened = await unlockMemberHome(config);
       program = await openProgram(reopened, host);
       await reopened.index.catchUp();
       await program.begin();
@@ -294,7 +294,7 @@ describe('restoring a lost home', () => {
   test('finishes when everything is restored, and until then lists and backups say that they are incomplete', async () => {
     const config = { home: at('ada-by-script'), lock: net.lock };
     const run = (...words: string[]) => vouchsafe([...words, '--home', config.home, '--json'], net.lock);
-    await (await createParticipant({ ...config, networkFile, phrase: adasPhrase })).participant.close();
+    await (await createMemberHome({ ...config, networkFile, phrase: adasPhrase })).openHome.close();
     const stop = new AbortController();
     const onProgress = ({ step }: RestoreProgress) => step === 'older-datasets' && stop.abort(new Error('cut off'));
     await expect(restoreHome(config, { newest: 0, signal: stop.signal, onProgress })).rejects.toThrow('cut off');
@@ -303,8 +303,8 @@ describe('restoring a lost home', () => {
     for (const words of [['dataset', 'list'], ['offer', 'list'], backup])
       expect(await run(...words)).toMatchObject({ code: 0, errors: expect.stringContaining('The restore has not finished') });
 
-    const { participant, report } = await restoreHome(config, { newest: 0 });
-    await participant.close();
+    const { openHome, report } = await restoreHome(config, { newest: 0 });
+    await openHome.close();
     expect([report.pending, report.missing]).toEqual([undefined, []]);
     expect(report.restored.filter(({ kind }) => kind === 'dataset').map(({ known }) => known)).toEqual([true, false, false]);
     const listed = await run('dataset', 'list');
@@ -313,16 +313,16 @@ describe('restoring a lost home', () => {
   });
 
   test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {
-    const unused = await createParticipant({ home: at('nobody'), lock, networkFile });
-    await unused.participant.close();
+    const unused = await createMemberHome({ home: at('nobody'), lock, networkFile });
+    await unused.openHome.close();
     const empty = await restoreHome({ home: at('nobody'), lock });
-    await empty.participant.close();
+    await empty.openHome.close();
     expect(empty.report).toEqual({ restored: [], missing: [] });
 
     for (const proxy of [1, 2, 3, 4]) spoilCiphertext(at('network', `proxy-${proxy}`));
     await createFromPhrase('ada-late', adasPhrase);
     const late = await restoreHome({ home: at('ada-late'), lock });
-    await late.participant.close();
+    await late.openHome.close();
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')).toMatchObject({ id: datasetId });
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')?.why).toMatch(
       /No storage node could deliver it: storage node 1: .*SHA-256 differs.*storage node 4/,
@@ -333,14 +333,14 @@ describe('restoring a lost home', () => {
   });
 
   test('names the remaining datasets that no proxy can supply, and stops asking for them', async () => {
-    const { participant } = await restoreHome({ home: at('ada-late'), lock }, onlyNeeded);
+    const { openHome } = await restoreHome({ home: at('ada-late'), lock }, onlyNeeded);
     const { host, states, lines } = watchingHost();
-    const program = await openProgram(participant, host);
+    const program = await openProgram(openHome, host);
     try {
       await program.begin();
       await expect.poll(() => states).toEqual(['running', 'failed']);
       expect(lines.filter((line) => line.startsWith('not restored: dataset'))).toHaveLength(3);
-      expect(await participant.documents.list('restore-backlog')).toEqual([]);
+      expect(await openHome.documents.list('restore-backlog')).toEqual([]);
     } finally {
       await program.close();
     }

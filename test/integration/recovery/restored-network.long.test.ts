@@ -64,7 +64,7 @@ async function periodsIn(wanted: string): Promise<number[]> {
 const viewOf = (member: RunningMember) => member.call('reconciliation.get', {});
 const unpaidStarts = async () => (await viewOf(buyer)).unpaid.map(({ startMs }) => startMs);
 const rowsInTable = () => readFileSync(table, 'utf8').trim().split('\n').length - 1;
-const newcomerTypes = (...words: string[]) => memberAt(newcomer.home, lock).types(...words);
+const newcomerTypes = (...words: string[]) => memberAt(newcomer.home, lock).cli(...words);
 
 async function orderDataset(): Promise<string> {
   const { datasetId } = await owner.call('source.import', {
@@ -322,7 +322,7 @@ test('a buyer who replays lost offers gets no key below their price, and no refu
   onTestFinished(() => home.close());
   const keys = home.keysOf(0);
   const buy = async (offerId: bigint, value: bigint) => {
-    const { answer, words } = await home.trade.offerWords(offerId);
+    const { answer, words } = await home.trade.publishedOffer(offerId);
     const call = { contract: 'tradeMarket', method: 'buy', arguments: [offerId, describedHash(answer, words)], value } as const;
     await home.outbox.performAgain('buy', keys.account, call);
   };
@@ -333,12 +333,14 @@ test('a buyer who replays lost offers gets no key below their price, and no refu
   await buy(full.offerId, PRICE);
   const refusal = { code: 'OFFER_OTHER_PRICE' };
   await expect(home.pkg.datasetKey(keys, cheap.identity, cheap.offerId)).rejects.toMatchObject(refusal);
-  await expect(home.pkg.identityKey(keys, receiverOf(tradeTools(home).place, thief.address, cheap.offerId))).rejects.toMatchObject(refusal);
+  await expect(home.pkg.identityKey(keys, receiverOf(tradeTools(home).deployment, thief.address, cheap.offerId))).rejects.toMatchObject(
+    refusal,
+  );
   await expect(home.pkg.datasetKey(keys, cheap.identity, full.offerId)).rejects.toMatchObject({ code: 'PKG_OFFER_NOT_YOURS' });
   await expect(home.pkg.datasetKey(keys, full.identity, full.offerId)).resolves.toBeDefined();
 
   // The storage nodes have lost the files, which the judge needs.
-  expect(await memberAt(seller.home, lock).types('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
+  expect(await memberAt(seller.home, lock).cli('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
   await expect(net.decide(cheap.offerId)).rejects.toMatchObject(refusal);
   await net.decide(full.offerId);
   expect(await home.trade.offer(full.offerId)).toMatchObject({ state: 'paid' });
@@ -363,7 +365,7 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   const plant = await net.join('plant', entityRoles.owner);
   const maker = await net.join('maker', entityRoles.consumer);
   const file = writeReadings(join(net.folder, 'shared.csv'), 10);
-  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', file);
+  const { datasetId } = await memberAt(plant.home, lock).cli('dataset', 'import', file);
   await net.backUp();
   await Promise.all([plant.start(), maker.start()]);
 
@@ -418,7 +420,7 @@ test('ended shares keep their delivered data, and only shares with a price leave
   const plant = await net.join('foundry', entityRoles.owner);
   const maker = await net.join('builder', entityRoles.consumer);
   const at = (name: string) => join(net.folder, `ended-${name}`);
-  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', writeReadings(at('readings.csv'), 10));
+  const { datasetId } = await memberAt(plant.home, lock).cli('dataset', 'import', writeReadings(at('readings.csv'), 10));
   await net.backUp();
   await Promise.all([plant.start(), maker.start()]);
   const { address, token } = await plant.call('source.add', { name: 'press', url: 'influx://127.0.0.1:0', keepDays: 15 });
@@ -499,7 +501,7 @@ test('ended shares keep their delivered data, and only shares with a price leave
   await maker.stop();
   const home = await maker.open();
   const lost = (await lostPayments(home)).filter(({ listingId }) => listingId === sealed.listingId);
-  for (const [place, payment] of lost.entries()) await saveLostPayment(home, { ...payment, delivery: lost[1 - place]?.delivery ?? null });
+  for (const [index, payment] of lost.entries()) await saveLostPayment(home, { ...payment, delivery: lost[1 - index]?.delivery ?? null });
   await home.close();
   await maker.start();
   await expect(maker.call('fleet.export', { name: 'presses', ...exported })).rejects.toThrow('the owner has not sealed it');

@@ -12,10 +12,10 @@ import { release } from '../../../core/base/release.ts';
 import { pseudonymKeys, seedOfPhrase } from '../../../core/crypto/key-derivation.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { type CliMember, memberAt } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { askNode, callChain, observe } from '../../kit/nodes/stranger.ts';
-import { admitAtNodes, agree, approve, type Company, expectWorking, pay, types } from '../../kit/released/released-nodes.ts';
+import { admitAtNodes, agree, approve, type Company, cli, expectWorking, pay } from '../../kit/released/released-nodes.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 
 const patiently = { timeout: 300_000, interval: 1000 };
@@ -26,8 +26,8 @@ const started: TestNode[] = [];
 let alder: TestNode & Company;
 let birch: TestNode & Company;
 let cedar: TestNode & Company;
-let rita: Member;
-let nina: Member;
+let rita: CliMember;
+let nina: CliMember;
 
 async function start(name: string, options = {}): Promise<TestNode & Company> {
   const node = await startTestNode(folder, name, options);
@@ -35,12 +35,12 @@ async function start(name: string, options = {}): Promise<TestNode & Company> {
   return { ...node, program };
 }
 
-const close = (...words: string[]) => vouchsafe(['node', 'close-chain', ...words, '--home', alder.home], program);
+const close = (...args: string[]) => vouchsafe(['node', 'close-chain', ...args, '--home', alder.home], program);
 const statusOfHead = async ({ card }: TestNode, token?: string) => (await callChain(card, 'vouchsafe_head', [], token)).status;
 const observed = async ({ card }: TestNode) => observe(card, (await networkIn(alder.home)).network.chain.genesisHash as Hex);
 
 async function ninasToken({ card }: TestNode): Promise<string> {
-  const signer = pseudonymSigner(pseudonymKeys(await seedOfPhrase((await nina.types('identity', 'phrase')).phrase), 0));
+  const signer = pseudonymSigner(pseudonymKeys(await seedOfPhrase((await nina.cli('identity', 'phrase')).phrase), 0));
   return JSON.parse((await askNode(card, 'POST', '/authority/v3/chain-tokens', { signer })).text).token;
 }
 
@@ -55,7 +55,7 @@ test('a network with several founders starts open, and closing it first lists th
   await agree(['node', 'found', birch.address], alder, birch);
   rita = await admitAtNodes([alder, birch], 'Rita', released);
   nina = await admitAtNodes([alder, birch], 'Nina', program);
-  expect(await types(alder, 'node', 'status')).toMatchObject({ chain: 'open' });
+  expect(await cli(alder, 'node', 'status')).toMatchObject({ chain: 'open' });
   expect(await statusOfHead(alder)).toBe(200);
   expect(await observed(alder)).toContain('blocks');
 
@@ -67,7 +67,7 @@ test('a network with several founders starts open, and closing it first lists th
 
 test('both nodes close once both companies have approved, and each takes only its own tokens', async () => {
   expect((await close('--lock-out-older-members')).errors).toContain('AUTHORITIES_WAITING');
-  const proposals: { id: string; words: string }[] = await types(birch, 'authorities', 'approve');
+  const proposals: { id: string; words: string }[] = await cli(birch, 'authorities', 'approve');
   const proposal = proposals.find(({ words }) => words.includes('Close the chain'));
   expect(proposal?.words).toContain('never fetched a token from your node: 1.');
   expect(await statusOfHead(birch)).toBe(200);
@@ -83,12 +83,12 @@ test('both nodes close once both companies have approved, and each takes only it
 
 test('version 0.3.0 asks its user to update, and its home works after the update', async () => {
   const network = join(alder.home, 'network.json');
-  for (const words of [
+  for (const args of [
     ['identity', 'show', '--home', rita.home],
     ['join', '--network', network, '--name', 'Olga', '--home', join(folder, 'Olga')],
   ])
-    expect(await vouchsafe(words, released)).toMatchObject({ code: 1, errors: expect.stringContaining('Update Vouchsafe to 0.4.0') });
-  expect(await memberAt(rita.home, program).types('request', 'browse')).toEqual([]);
+    expect(await vouchsafe(args, released)).toMatchObject({ code: 1, errors: expect.stringContaining('Update Vouchsafe to 0.4.0') });
+  expect(await memberAt(rita.home, program).cli('request', 'browse')).toEqual([]);
 });
 
 test('a third company joins the closed network, and its node is closed too', async () => {
@@ -102,15 +102,15 @@ test('a third company joins the closed network, and its node is closed too', asy
 test("a restored node's new validators catch up before the network lists them", async () => {
   const backup = [join(folder, 'cedar.backup'), '--backup-passphrase-file', join(folder, 'secret')];
   writeFileSync(join(folder, 'secret'), 'the passphrase of a backup', { mode: 0o600 });
-  await types(cedar, 'backup', 'save', ...backup);
+  await cli(cedar, 'backup', 'save', ...backup);
   await pay(nina, alder, birch, 2);
   await cedar.stop();
-  expect(await nina.types('request', 'browse')).toEqual([]);
+  expect(await nina.cli('request', 'browse')).toEqual([]);
   const heightAt = async ({ card }: TestNode) => Number(JSON.parse((await callChain(card, 'eth_blockNumber')).text || '{}').result);
   const height = await heightAt(alder);
 
   const home = join(folder, 'restored');
-  await types({ home, program }, 'backup', 'restore', ...backup);
+  await cli({ home, program }, 'backup', 'restore', ...backup);
   const restored = await start('Cedar', { home });
   expect(restored.card.validators[0]?.transportKey).not.toBe(cedar.card.validators[0]?.transportKey);
   await expect.poll(() => heightAt(restored), patiently).toBeGreaterThanOrEqual(height);

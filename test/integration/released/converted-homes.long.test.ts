@@ -24,8 +24,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function does(program: Run, home: string, ...words: string[]) {
-  const { code, output, errors } = await vouchsafe([...words, '--home', at(home), '--json'], program);
+async function does(program: Run, home: string, ...args: string[]) {
+  const { code, output, errors } = await vouchsafe([...args, '--home', at(home), '--json'], program);
   expect(code, errors).toBe(0);
   return JSON.parse(output);
 }

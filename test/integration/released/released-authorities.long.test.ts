@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { serve } from '../../kit/commands/command-line.ts';
-import { draft, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { setClock } from '../../kit/runner/shifted-clock.ts';
@@ -16,7 +16,7 @@ test('all authorities work with this program, old purchases are kept, and an upd
   const folder = mkdtempSync(join(tmpdir(), 'released-authorities-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const at = (name: string) => join(folder, 'demo', name);
-  const demo = await typist({ checkout, msMax: 3_000_000 })('demo', '--authorities', '5', '--rows', '50', '--keep', at(''));
+  const demo = await jsonCli({ checkout, msMax: 3_000_000 })('demo', '--authorities', '5', '--rows', '50', '--keep', at(''));
   const { passphrase } = demo.kept;
   // The demo has moved the chain's time forward, to reach the judges' turn.
   setClock(Date.now() + 30 * DAY_MS);
@@ -27,14 +27,14 @@ test('all authorities work with this program, old purchases are kept, and an upd
     ...[...'bcfg'].map((letter) => serve(['pkg', '--home', at(`company-${letter}/pkg`)], 1, { passphrase })),
   ];
   for (const service of await Promise.all(starting)) onTestFinished(() => service.stop());
-  const list = () => typist({})('authorities', 'list', '--home', at('network'));
+  const list = () => jsonCli({})('authorities', 'list', '--home', at('network'));
   await expect.poll(list, { timeout: 120_000 }).toMatchObject({ mayFail: 2, members: Array(5).fill({ answers: true, hasShare: true }) });
 
   const buyer = memberAt(at('consumer'), { passphrase, checkout });
   const updatedBuyer = memberAt(buyer.home, { passphrase });
-  const purchases = await buyer.types('purchase', 'list');
-  expect(await updatedBuyer.types('purchase', 'list')).toMatchObject(purchases);
-  await updatedBuyer.types('purchase', 'save', purchases[0].offerId, at('copy.csv'));
+  const purchases = await buyer.cli('purchase', 'list');
+  expect(await updatedBuyer.cli('purchase', 'list')).toMatchObject(purchases);
+  await updatedBuyer.cli('purchase', 'save', purchases[0].offerId, at('copy.csv'));
   expect(readFileSync(at('copy.csv'), 'utf8')).toBe(readFileSync(at('data.csv'), 'utf8'));
 
   const owner = memberAt(at('owner'), { passphrase });

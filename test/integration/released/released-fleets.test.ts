@@ -132,6 +132,6 @@ test("Alder's shared ledger and the backup of Birch's open, and the two companie
   const working = { state: 'working', validators: { running: 6 }, storage: { running: 2 } };
   await expect.poll(() => homes.json('alder', 'node', 'status'), patiently).toMatchObject({ companies: [working, working] });
   const dora = memberAt(homes.at('dora'), program);
-  expect(await dora.types('identity', 'show')).toMatchObject({ pseudonyms: [{ coins: '100' }] });
+  expect(await dora.cli('identity', 'show')).toMatchObject({ pseudonyms: [{ coins: '100' }] });
   await pay(dora, alder, birch, 3);
 });

@@ -16,7 +16,7 @@ import { openNetworkOperator } from '../../../core/services/operator/operator.ts
 import { chainAt, createValidator } from '../../../core/services/validator/creation.ts';
 import { validatorSteps } from '../../../core/sharing/nodes/validator-steps.ts';
 import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { admit, draft, type Member, sell, typist } from '../../kit/commands/typing-member.ts';
+import { admit, type CliMember, draft, jsonCli, sell } from '../../kit/commands/typing-member.ts';
 import { createStoryNetwork, freePortsInARow, storyShape } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
@@ -43,7 +43,7 @@ const fifth: ListedValidator[] = [];
 const running = new Map<string, { stop(): Promise<unknown> }>();
 const failures: unknown[] = [];
 let four: ValidatorList;
-let rita: Member;
+let rita: CliMember;
 
 async function start(homes: readonly string[]): Promise<void> {
   const onFailure = (error: unknown) => failures.push(error);
@@ -117,7 +117,7 @@ test('members on older releases can trade while the quorum needs the fifth group
   await stop(first);
   const otto = await admit(home, current, 'Otto', older);
   await sell(rita, otto, await draft(rita));
-  expect(await typist(released)('network', 'members', 'list', '--home', home)).toHaveLength(15);
+  expect(await jsonCli(released)('network', 'members', 'list', '--home', home)).toHaveLength(15);
 });
 
 test('only the dead group can be removed, and then another one may fail', async () => {
@@ -125,15 +125,15 @@ test('only the dead group can be removed, and then another one may fail', async 
   expect((await change({ kind: 'remove-group', group: 0 })).validators).toEqual([...four.slice(1), fifth]);
   await expect(change({ kind: 'remove-group', group: 0 })).rejects.toThrow('4 to 64 groups');
   await stop(second);
-  await rita.types('identity', 'enrol', '--count', '1');
-  await rita.types('status');
+  await rita.cli('identity', 'enrol', '--count', '1');
+  await rita.cli('status');
 });
 
 test('`verify` follows both group changes, and an older release refuses only the blocks after the first change', async () => {
   const source = ['--genesis', join(home, 'genesis.json'), '--node', network.chain.rpcUrls.at(-1) as string];
   const verify = (height: number) => ['verify', '--block', String(height), ...source];
   const newest = await context.provider.getBlockNumber();
-  expect(await typist({})(...verify(newest))).toMatchObject({ epoch: 2, final: true });
-  expect(await typist({ checkout })(...verify(1))).toMatchObject({ epoch: 0, final: true });
+  expect(await jsonCli({})(...verify(newest))).toMatchObject({ epoch: 2, final: true });
+  expect(await jsonCli({ checkout })(...verify(1))).toMatchObject({ epoch: 0, final: true });
   expect((await vouchsafe(verify(newest), { checkout })).errors).toContain('BLOCK_NOT_VERIFIED');
 });

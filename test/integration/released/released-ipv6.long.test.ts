@@ -18,16 +18,16 @@ test('an upgraded node serves IPv6, and a member of 0.2.0 buys through a node at
   const current = { passphrase: nodePassphrase };
   const released = { ...current, checkout: await releasedCheckout('61c4464') };
   const place = ['--host', 'localhost', '--port', '0', '--validator-port', '0'];
-  await memberAt(join(folder, 'alder'), released).types('node', 'up', '--no-start', '--name', 'Alder', ...place);
+  await memberAt(join(folder, 'alder'), released).cli('node', 'up', '--no-start', '--name', 'Alder', ...place);
   const alder = await startTestNode(folder, 'Alder', { host: undefined });
   onTestFinished(alder.stop);
   const birch = await startTestNode(folder, 'Birch', { host: '::1' });
   onTestFinished(birch.stop);
   expect(await probeCertificate({ url: alder.card.url.replace('localhost', '[::1]'), acceptsAnyCertificate: true })).toBe('trusted');
 
-  const found = (...flags: string[]) => memberAt(alder.home, current).types('node', 'found', birch.address, ...flags);
+  const found = (...flags: string[]) => memberAt(alder.home, current).cli('node', 'found', birch.address, ...flags);
   const { id } = await found('--no-wait');
-  await vi.waitFor(() => memberAt(birch.home, current).types('authorities', 'approve', id), { timeout: 600_000, interval: 1000 });
+  await vi.waitFor(() => memberAt(birch.home, current).cli('authorities', 'approve', id), { timeout: 600_000, interval: 1000 });
   await found();
   const companies = [
     { home: alder.home, program: current },
@@ -37,10 +37,10 @@ test('an upgraded node serves IPv6, and a member of 0.2.0 buys through a node at
   const owner = await admitAtNodes(companies, 'Nina', current);
 
   const { datasetId } = await draft(owner);
-  await owner.types('dataset', 'publish', datasetId, '--no-proofs');
+  await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
   const request = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1', '--check-on-delivery'];
-  const { requestId } = await buyer.types('request', 'publish', ...request);
-  const { offerId } = await owner.types('offer', 'make', requestId, datasetId, '--columns', '2');
-  await buyer.types('purchase', 'accept', offerId);
-  expect(await buyer.types('purchase', 'confirm', offerId)).toMatchObject({ outcome: 'paid' });
+  const { requestId } = await buyer.cli('request', 'publish', ...request);
+  const { offerId } = await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2');
+  await buyer.cli('purchase', 'accept', offerId);
+  expect(await buyer.cli('purchase', 'confirm', offerId)).toMatchObject({ outcome: 'paid' });
 });

@@ -43,8 +43,8 @@ describe.each([
   let node: ReturnType<typeof begin> | undefined;
   let source: InfluxSource;
 
-  const listCustomers = () => maker.types('fleet', 'customers', 'presses');
-  const listSupplies = () => customer.types('fleet', 'supplied', 'list');
+  const listCustomers = () => maker.cli('fleet', 'customers', 'presses');
+  const listSupplies = () => customer.cli('fleet', 'supplied', 'list');
   const readTable = () => rowsInTable(at('table'));
 
   beforeAll(async () => {
@@ -53,10 +53,10 @@ describe.each([
     node = begin(['node', 'up', '--found', '--name', 'Maker', ...address, '--home', server.home], makerProgram);
     await node.says('node invite');
     const invitation = at('maker.vouchsafe-invitation');
-    const { networkCode } = await server.types('node', 'invite', '--for', 'Maker', '--out', invitation);
-    await maker.types('join', '--network', invitation, '--network-code', networkCode);
+    const { networkCode } = await server.cli('node', 'invite', '--for', 'Maker', '--out', invitation);
+    await maker.cli('join', '--network', invitation, '--network-code', networkCode);
     writeFileSync(at('presses.json'), JSON.stringify(template));
-    await maker.types('fleet', 'create', 'presses', '--template', at('presses.json'), '--into', at('table'));
+    await maker.cli('fleet', 'create', 'presses', '--template', at('presses.json'), '--into', at('table'));
   });
   afterAll(async () => {
     await Promise.all(running.map((member) => member.stop()));
@@ -65,17 +65,8 @@ describe.each([
   });
 
   test('the invitation admits the customer to the network and the fleet', async () => {
-    const { code, invitations } = await maker.types(
-      'fleet',
-      'invite',
-      'presses',
-      'Acme',
-      '--network-home',
-      server.home,
-      '--out',
-      at('out'),
-    );
-    await customer.types('fleet', 'supply', invitations[0].file, '--code', code);
+    const { code, invitations } = await maker.cli('fleet', 'invite', 'presses', 'Acme', '--network-home', server.home, '--out', at('out'));
+    await customer.cli('fleet', 'supply', invitations[0].file, '--code', code);
     await expect.poll(listCustomers, patiently).toMatchObject([{ customer: 'Acme', state: 'bound' }]);
     await expect.poll(listSupplies, patiently).toMatchObject([{ fleet: 'presses', state: 'bound' }]);
   });
@@ -83,10 +74,10 @@ describe.each([
   test("a machine delivers a sealed hour in the maker's unit, and declines a column", async () => {
     running.push(await serve(['run', '--home', customer.home], 1, customerProgram));
     const port = await freePortsInARow(1);
-    source = { port, token: (await customer.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token };
+    source = { port, token: (await customer.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token };
     await sendLines(source, `press oil=149,speed=40 ${firstSeconds}`);
     const columns = ['--columns', 'press.oil=temperature', '--unit', 'temperature=°F', '--without', 'pressure'];
-    const { machines } = await customer.types(
+    const { machines } = await customer.cli(
       'fleet',
       'supply',
       'presses',
@@ -98,28 +89,28 @@ describe.each([
       '--past',
       '--yes',
     );
-    await customer.types('feed', 'change', machines[0].feed, '--grace', '1s');
+    await customer.cli('feed', 'change', machines[0].feed, '--grace', '1s');
     await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ state: 'running', declined: ['pressure'] }] }]);
     running.push(await serve(['run', '--home', maker.home], 1, makerProgram));
     await expect
       .poll(readTable, patiently)
       .toMatchObject([{ time: new Date(firstSeconds * 1000), machine: 'Acme/press1', temperature: 65 }]);
-    expect(await customer.types('share', 'list')).toMatchObject([{ sealed: true }]);
+    expect(await customer.cli('share', 'list')).toMatchObject([{ sealed: true }]);
   });
 
   test('the customer fills an added column, and the maker sees an hour that is out of range', async () => {
-    await maker.types('fleet', 'change', 'presses', '--add-column', 'speed');
+    await maker.cli('fleet', 'change', 'presses', '--add-column', 'speed');
     await expect.poll(listSupplies, patiently).toMatchObject([{ machines: [{ unanswered: ['speed'] }] }]);
-    await customer.types('fleet', 'supplied', 'answer', 'presses', '--columns', 'press.speed=speed', '--yes');
+    await customer.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press.speed=speed', '--yes');
     await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ unanswered: [] }] }]);
     await sendLines(source, `press oil=266,speed=41 ${firstSeconds + 3600}`);
     await expect.poll(readTable, patiently).toMatchObject([{ temperature: 65 }, { temperature: 130, speed: 41 }]);
     const machines = [{ paid: 2, findings: [{ kind: 'outside' }], conversions: [{ title: 'temperature', from: '[degF]' }] }];
-    await expect.poll(() => maker.types('fleet', 'show', 'presses'), patiently).toMatchObject({ machines });
+    await expect.poll(() => maker.cli('fleet', 'show', 'presses'), patiently).toMatchObject({ machines });
   });
 
   test('the maker learns that the customer has ended the machine', async () => {
-    await customer.types('fleet', 'supplied', 'end', 'presses', 'press1');
+    await customer.cli('fleet', 'supplied', 'end', 'presses', 'press1');
     await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ state: 'ended' }] }]);
   });
 });

@@ -11,10 +11,10 @@ import { release } from '../../../core/base/release.ts';
 import { NodeReports } from '../../../core/services/authority/ceremony/reports.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, sell } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, sell } from '../../kit/commands/typing-member.ts';
 import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
-import { admitAtNodes, agree, approve, type Company, createCompany, expectWorking, pay, types } from '../../kit/released/released-nodes.ts';
+import { admitAtNodes, agree, approve, type Company, cli, createCompany, expectWorking, pay } from '../../kit/released/released-nodes.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
@@ -32,21 +32,21 @@ const cedar: Company = { home: join(folder, 'cedar'), program: current };
 let alderNode: TestNode;
 let birchNode: ReturnType<typeof begin>;
 let cedarNode: TestNode;
-let rita: Member;
-let nina: Member;
+let rita: CliMember;
+let nina: CliMember;
 
 async function startBirch(program: Run): Promise<void> {
   birchNode = begin(['node', 'up', '--home', birch.home], program);
   await birchNode.says('The node is running');
 }
 
-async function refusal({ home, program }: Company, ...words: string[]): Promise<string> {
-  const { code, errors } = await vouchsafe([...words, '--home', home], program);
+async function refusal({ home, program }: Company, ...args: string[]): Promise<string> {
+  const { code, errors } = await vouchsafe([...args, '--home', home], program);
   expect(code).not.toBe(0);
   return errors;
 }
 
-const changesAt = async (company: Company) => (await types(company, 'node', 'status')).changes;
+const changesAt = async (company: Company) => (await cli(company, 'node', 'status')).changes;
 const markets = async () => (await networkIn(join(alder.home, 'pkg'))).network.markets;
 
 /** Checks who made the newest keys, and that both members verify them. */
@@ -55,14 +55,14 @@ async function expectKeysOf(...expected: string[]): Promise<void> {
   await expect.poll(async () => (await listed()).map(({ phase, name }) => `${phase} ${name}`).sort(), patiently).toEqual(expected);
   const contributors = await listed();
   for (const member of [rita, nina])
-    await expect.poll(() => member.types('ceremony', 'check'), patiently).toMatchObject({ keys: { kind: 'ceremony', contributors } });
+    await expect.poll(() => member.cli('ceremony', 'check'), patiently).toMatchObject({ keys: { kind: 'ceremony', contributors } });
 }
 
 /** Holds a ceremony with the released commands, and returns the id of the proposal. */
-async function holdWithMember(host: Company, member: Member, name: string): Promise<string> {
-  await types(host, 'ceremony', 'begin', publicFile);
+async function holdWithMember(host: Company, member: CliMember, name: string): Promise<string> {
+  await cli(host, 'ceremony', 'begin', publicFile);
   expect(await refusal(host, 'ceremony', 'finish')).toContain('CEREMONY_EMPTY');
-  await member.types('ceremony', 'contribute', '--name', name);
+  await member.cli('ceremony', 'contribute', '--name', name);
   const errors = await refusal(host, 'ceremony', 'finish');
   expect(errors).toContain('AUTHORITIES_WAITING');
   return /authorities approve (0x\w{64})/.exec(errors)?.[1] as string;
@@ -100,7 +100,7 @@ test('an owner on the current version sells to a buyer on 0.2.0', async () => se
 
 test('a current node says why it does not sign the keys of a ceremony host on 0.2.0', async () => {
   await expectNoSignature(alder, await holdWithMember(birch, nina, 'Nina'));
-  await types(birch, 'ceremony', 'cancel');
+  await cli(birch, 'ceremony', 'cancel');
 });
 
 test('a current node hosts a ceremony with a member and a node on 0.2.0', async () => {
@@ -114,7 +114,7 @@ test('the node on 0.2.0 adds a current node, and both make a payment without the
   for (const observer of [birch, cedar]) await expectWorking(observer, release, '0.2.0', release);
   // Rita learns of Cedar from the new network file.
   const knownAuthorities = async () => {
-    await rita.types('status');
+    await rita.cli('status');
     return (await networkIn(rita.home)).network.authorities?.members;
   };
   await expect.poll(knownAuthorities, patiently).toHaveLength(3);
@@ -152,9 +152,9 @@ test('no node signs if the host of a ceremony leaves one out, and that company g
   vi.spyOn(NodeReports.prototype, 'nodes').mockImplementation(function (this: NodeReports, plan) {
     return nodes.call(this, plan).filter(({ name }) => this !== hosting || name !== 'Birch');
   });
-  const { id } = await types(alder, 'node', 'ceremony', publicFile, '--no-wait');
+  const { id } = await cli(alder, 'node', 'ceremony', publicFile, '--no-wait');
   await approve(id, cedar);
-  await expect.poll(() => types(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ id, missing: ['Birch'] });
+  await expect.poll(() => cli(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ id, missing: ['Birch'] });
   await approve(id, newBirch);
   const refusers = () => {
     const refusals = alderNode.events.filter(({ data }) => String(data?.reason).includes('lack the contribution of a node'));
@@ -162,36 +162,36 @@ test('no node signs if the host of a ceremony leaves one out, and that company g
   };
   await expect.poll(refusers, patiently).toBe(2);
   expect(await refusal(alder, 'ceremony', 'finish')).toContain('has proposed a ceremony among the nodes');
-  expect(await types(newBirch, 'node', 'ceremony', '--cancel')).toMatchObject({ state: 'dropped' });
+  expect(await cli(newBirch, 'node', 'ceremony', '--cancel')).toMatchObject({ state: 'dropped' });
   for (const company of [alder, cedar]) await expect.poll(() => changesAt(company), patiently).toEqual([]);
   vi.restoreAllMocks();
   expect(await markets()).toEqual(before);
 });
 
 test('a ceremony without a phase 1 file survives restarts, and a member on 0.2.0 verifies its keys', async () => {
-  const { id } = await types(alder, 'node', 'ceremony', '--no-wait');
+  const { id } = await cli(alder, 'node', 'ceremony', '--no-wait');
   await approve(id, cedar);
-  await expect.poll(() => types(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ missing: ['Birch'] });
+  await expect.poll(() => cli(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ missing: ['Birch'] });
   await cedarNode.stop();
   await approve(id, newBirch);
   const waiting = { step: 'Phase 1 of the ceremony waits for these nodes: Cedar.', error: expect.stringContaining('Cedar') };
   await expect.poll(() => changesAt(newBirch), patiently).toMatchObject([waiting]);
   await alderNode.stop();
   await Promise.all([alderNode.start(), cedarNode.start()]);
-  expect(await types(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
+  expect(await cli(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
   await expectKeysOf('1 Alder', '1 Birch', '1 Cedar', '2 Alder', '2 Birch', '2 Cedar');
   await expect.poll(() => changesAt(cedar), patiently).toEqual([]);
-  expect(await types(cedar, 'node', 'ceremony')).toMatchObject({ id: null, state: 'done' });
+  expect(await cli(cedar, 'node', 'ceremony')).toMatchObject({ id: null, state: 'done' });
   expect(readdirSync(join(cedar.home, 'pkg', 'contribution'))).toEqual([]);
 });
 
 test('a ceremony with a public file continues after its host is killed', async () => {
-  const { id } = await types(newBirch, 'node', 'ceremony', publicFile, '--again', '--no-wait');
+  const { id } = await cli(newBirch, 'node', 'ceremony', publicFile, '--again', '--no-wait');
   await approve(id, alder, cedar);
   await birchNode.says('ceremony-turn-lent', 2);
   await birchNode.end('SIGKILL');
   await startBirch(current);
-  expect(await types(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
+  expect(await cli(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
   await expectKeysOf('2 Alder', '2 Birch', '2 Cedar');
 });
 

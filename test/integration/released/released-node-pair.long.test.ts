@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
 import { release } from '../../../core/base/release.ts';
 import { begin, type Run } from '../../kit/commands/command-line.ts';
-import { draft, type Member, sell } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, sell } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes, agree, type Company, createCompany, expectWorking, pay } from '../../kit/released/released-nodes.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
@@ -20,8 +20,8 @@ const alder: Company = { home: join(folder, 'alder'), program: current };
 const birch: Company = { home: join(folder, 'birch'), program: released };
 let alderNode: TestNode;
 let birchNode: ReturnType<typeof begin>;
-let rita: Member;
-let nina: Member;
+let rita: CliMember;
+let nina: CliMember;
 
 async function startBirch(program: Run): Promise<void> {
   birchNode = begin(['node', 'up', '--home', birch.home], program);

@@ -14,7 +14,7 @@ import { waitForPlan } from '../../../core/services/node/plans.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import type { NodeCard } from '../../../core/sharing/nodes/card.ts';
 import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, typist } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, jsonCli } from '../../kit/commands/typing-member.ts';
 import { startNginx } from '../../kit/nodes/nginx.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
@@ -30,12 +30,12 @@ const folder = mkdtempSync(join(tmpdir(), 'released-nodes-'));
 const current: Run = { passphrase: nodePassphrase };
 const environment = { SSL_CERT_FILE: writeCertificate(folder).certificate };
 const released: Run = { ...current, environment, checkout: await releasedCheckout('c9ea441') };
-const types = ({ home }: TestNode, ...words: string[]) => typist(current)(...words, '--home', home);
+const cli = ({ home }: TestNode, ...args: string[]) => jsonCli(current)(...args, '--home', home);
 let nginx: Awaited<ReturnType<typeof startNginx>>;
 let alder: TestNode;
 let birch: TestNode;
-let rita: Member;
-let nina: Member;
+let rita: CliMember;
+let nina: CliMember;
 
 beforeAll(async () => {
   const host = '127.0.0.1';
@@ -43,8 +43,8 @@ beforeAll(async () => {
   nginx = await startNginx(join(folder, 'nginx'), port, nodePort);
   birch = await startTestNode(folder, 'Birch', { host: 'localhost', port, reverseProxy: host, listen: { host, port: nodePort } });
   alder = await startTestNode(folder, 'Alder');
-  await approve((await types(alder, 'node', 'found', birch.address, '--no-wait')).id);
-  await types(alder, 'node', 'found', birch.address);
+  await approve((await cli(alder, 'node', 'found', birch.address, '--no-wait')).id);
+  await cli(alder, 'node', 'found', birch.address);
   const companies = [
     { home: alder.home, program: current },
     { home: birch.home, program: current },
@@ -59,32 +59,32 @@ afterAll(async () => {
 });
 
 async function approve(id: string): Promise<void> {
-  await vi.waitFor(() => types(birch, 'authorities', 'approve', id), patience);
+  await vi.waitFor(() => cli(birch, 'authorities', 'approve', id), patience);
 }
 
-async function offer(owner: Member, buyer: Member): Promise<string> {
+async function offer(owner: CliMember, buyer: CliMember): Promise<string> {
   const { datasetId } = await draft(owner);
   const request = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1', '--check-on-delivery'];
-  await owner.types('dataset', 'publish', datasetId, '--no-proofs');
-  const { requestId } = await buyer.types('requirement', 'publish', ...request);
-  return (await owner.types('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
+  await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
+  const { requestId } = await buyer.cli('requirement', 'publish', ...request);
+  return (await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
 }
 
-async function buy(buyer: Member, offerId: string): Promise<void> {
-  await buyer.types('purchase', 'accept', offerId);
-  expect(await buyer.types('purchase', 'confirm', offerId)).toMatchObject({ outcome: 'paid' });
+async function buy(buyer: CliMember, offerId: string): Promise<void> {
+  await buyer.cli('purchase', 'accept', offerId);
+  expect(await buyer.cli('purchase', 'confirm', offerId)).toMatchObject({ outcome: 'paid' });
 }
 
 async function moveAlder(...flags: string[]): Promise<void> {
-  const { id } = await types(alder, 'node', 'move', '--host', '127.0.0.1', ...flags, '--no-wait');
+  const { id } = await cli(alder, 'node', 'move', '--host', '127.0.0.1', ...flags, '--no-wait');
   await approve(id);
   for (const { home, lock } of [alder, birch]) await waitForPlan(await openOwnAuthority(home, lock), id);
 }
 
-async function expectFollowed(member: Member, former: NodeCard): Promise<void> {
+async function expectFollowed(member: CliMember, former: NodeCard): Promise<void> {
   expect(await probeCertificate(former.authority)).not.toBe('trusted');
   const followed = async () => {
-    await member.types('status');
+    await member.cli('status');
     return (await networkIn(member.home)).network.authorities?.members[0];
   };
   await expect.poll(followed, patience).toEqual((await ownNodeCard(alder.home)).authority);

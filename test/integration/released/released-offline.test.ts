@@ -17,8 +17,8 @@ const readText = (name: string) => readFileSync(homes.at(name), 'utf8');
 const firstOf = async (home: string, command: string) => (await homes.json(home, ...command.split(' ')))[0];
 
 async function run(home: string, command: string) {
-  const words = command.split(' ').map((word) => ids[word] ?? (word.includes('.') ? homes.at(word) : word));
-  const result = await vouchsafe([...words, '--home', homes.at(home)], { passphrase });
+  const args = command.split(' ').map((word) => ids[word] ?? (word.includes('.') ? homes.at(word) : word));
+  const result = await vouchsafe([...args, '--home', homes.at(home)], { passphrase });
   const isAccount = /^(statement|offer earnings|purchase spending)/.test(command);
   expect(result.code, result.errors).toBe(isAccount ? 1 : 0);
   return result;

@@ -5,7 +5,7 @@ import { openForBackup, saveBackup } from '../../../core/services/backup/backup.
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { templateText } from '../../../core/sharing/listings/template.ts';
 import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { type CliMember, draft, memberAt } from '../../kit/commands/typing-member.ts';
 import { lock, type Person, type ShareScene, shareIn, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { presses } from '../../kit/feeds/templates.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
@@ -30,16 +30,16 @@ describe('version 0.2.0, which does not support shares', () => {
     released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
     plant = await scene.member('plant');
     ({ datasetId } = await draft(plant));
-    share = await plant.types('share', 'add', datasetId, '--with', 'Maker', '--original', '--unsealed', '--out', scene.at('invitation'));
-    const { code } = await (await scene.member('maker')).types('share', 'accept', share.file);
-    await plant.types('share', 'confirm', 'Maker', '--code', code);
+    share = await plant.cli('share', 'add', datasetId, '--with', 'Maker', '--original', '--unsealed', '--out', scene.at('invitation'));
+    const { code } = await (await scene.member('maker')).cli('share', 'accept', share.file);
+    await plant.cli('share', 'confirm', 'Maker', '--code', code);
   });
   afterAll(() => plant.stop());
 
   test('it refuses the home, and its own backup and restore drop the confirmations', async () => {
     const restored = scene.personAt('from-backup');
-    await memberAt(plant.home, twice()).types('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
-    await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
+    await memberAt(plant.home, twice()).cli('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
+    await memberAt(restored.home, twice()).cli('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
     for (const { home } of [plant, restored])
       expect(await vouchsafe(['run', '--home', home], released)).toMatchObject({
         code: 1,
@@ -50,21 +50,21 @@ describe('version 0.2.0, which does not support shares', () => {
 
   test('it restores no share from the recovery phrase', async () => {
     const restored = await scene.withPhraseOf(plant, 'from-phrase');
-    await memberAt(restored.home, released).types('identity', 'restore');
-    expect(await restored.types('catalogue', 'show', datasetId)).toMatchObject({ listed: false });
+    await memberAt(restored.home, released).cli('identity', 'restore');
+    expect(await restored.cli('catalogue', 'show', datasetId)).toMatchObject({ listed: false });
   });
 
   test('it buys an unlisted listing that needs approval, but gets no share with a link', async () => {
     const buyer = memberAt((await scene.member('buyer')).home, released);
-    const { link } = await plant.types('catalogue', 'add', datasetId, '--price', '1', '--unlisted', '--ask-me', '--check-on-delivery');
+    const { link } = await plant.cli('catalogue', 'add', datasetId, '--price', '1', '--unlisted', '--ask-me', '--check-on-delivery');
     await plant.start();
-    const { requestId } = await buyer.types('catalogue', 'buy', linkOf(shareIn(share.file)), '--wait', '0');
-    await buyer.types('catalogue', 'buy', link, '--wait', '0');
-    const { buyers } = await plant.types('catalogue', 'show', link);
+    const { requestId } = await buyer.cli('catalogue', 'buy', linkOf(shareIn(share.file)), '--wait', '0');
+    await buyer.cli('catalogue', 'buy', link, '--wait', '0');
+    const { buyers } = await plant.cli('catalogue', 'show', link);
     expect(buyers).toMatchObject([{ state: 'asking', openOffers: 0 }]);
-    await plant.types('catalogue', 'approve', link, buyers[0].buyer);
-    expect(await buyer.types('catalogue', 'buy', link, '--wait', '300')).toMatchObject({ order: 'paid' });
-    expect(await buyer.types('request', 'offers', requestId)).toEqual([]);
+    await plant.cli('catalogue', 'approve', link, buyers[0].buyer);
+    expect(await buyer.cli('catalogue', 'buy', link, '--wait', '300')).toMatchObject({ order: 'paid' });
+    expect(await buyer.cli('request', 'offers', requestId)).toEqual([]);
   });
 });
 
@@ -72,21 +72,21 @@ describe('version 0.3.0, which does not support sealed shares', () => {
   let partner: Person;
 
   /** Shares a new file with its original, and confirms the partner. `expectDelivery` waits for that file at the partner. */
-  async function shareFile(owner: Member, receiver: Member, name: string, ...options: string[]) {
+  async function shareFile(owner: CliMember, receiver: CliMember, name: string, ...options: string[]) {
     const { datasetId: data, file } = await draft(owner);
-    const added = await owner.types('share', 'add', data, '--with', name, '--original', '--out', scene.at(`${name}.file`), ...options);
-    const accepted = await receiver.types('share', 'accept', added.file);
-    await owner.types('share', 'confirm', name, '--code', accepted.code);
+    const added = await owner.cli('share', 'add', data, '--with', name, '--original', '--out', scene.at(`${name}.file`), ...options);
+    const accepted = await receiver.cli('share', 'accept', added.file);
+    await owner.cli('share', 'confirm', name, '--code', accepted.code);
     async function expectDelivery(): Promise<void> {
-      const { offerId } = await receiver.types('share', 'accept', added.file, '--wait', '300');
-      await receiver.types('purchase', 'save', offerId, `${file}.copy`);
+      const { offerId } = await receiver.cli('share', 'accept', added.file, '--wait', '300');
+      await receiver.cli('purchase', 'save', offerId, `${file}.copy`);
       expect(readFileSync(`${file}.copy`, 'utf8')).toBe(readFileSync(file, 'utf8'));
     }
     return { ...added, accepted, expectDelivery };
   }
 
-  async function refusal({ home }: Member, ...words: string[]): Promise<string> {
-    const { code, errors } = await vouchsafe([...words, '--home', home], released);
+  async function refusal({ home }: CliMember, ...args: string[]): Promise<string> {
+    const { code, errors } = await vouchsafe([...args, '--home', home], released);
     expect(code).toBe(1);
     return errors;
   }
@@ -106,7 +106,7 @@ describe('version 0.3.0, which does not support sealed shares', () => {
   test('it refuses the homes of both sides, and a restored backup', async () => {
     const restored = scene.personAt('sealed-backup');
     await saveBackup(await openForBackup(plant.home, lock), scene.at('sealed.backup'), lock.passphrase, { cost: lock.cost });
-    await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('sealed.backup'), '--backup-passphrase-fd', '3');
+    await memberAt(restored.home, twice()).cli('backup', 'restore', scene.at('sealed.backup'), '--backup-passphrase-fd', '3');
     for (const member of [plant, partner, restored])
       expect(await refusal(member, 'run')).toMatch(/HOME_DOCUMENT_INVALID.*the version of Vouchsafe that wrote it/s);
     expect(await restored.share(sealed.shareId)).toMatchObject({ state: 'restored', sealed: true });
@@ -116,7 +116,7 @@ describe('version 0.3.0, which does not support sealed shares', () => {
     const older = memberAt((await scene.member('older-partner')).home, released);
     expect(await refusal(older, 'share', 'accept', sealed.file)).toMatch(/INVITATION_UNREADABLE.*Update Vouchsafe/s);
     expect(await refusal(older, 'catalogue', 'buy', linkOf(shareIn(sealed.file)), '--wait', '0')).toContain('LISTING_NEEDS_LINK');
-    expect(await older.types('catalogue', 'orders')).toEqual([]);
+    expect(await older.cli('catalogue', 'orders')).toEqual([]);
 
     const unsealed = await shareFile(plant, older, 'Older', '--unsealed');
     await plant.start();
@@ -125,14 +125,14 @@ describe('version 0.3.0, which does not support sealed shares', () => {
 
   test("with the owner's phrase, it leaves sealed shares alone, and its own shares stay unsealed after an update", async () => {
     const unoffered = await shareFile(plant, partner, 'Unoffered');
-    const show = ({ file }: typeof sealed) => partner.types('catalogue', 'show', linkOf(shareIn(file)));
+    const show = ({ file }: typeof sealed) => partner.cli('catalogue', 'show', linkOf(shareIn(file)));
     const listings = async () => [await show(sealed), await show(unoffered)];
     const before = await listings();
     const updated = await scene.withPhraseOf(plant, 'sealed-phrase');
     const older = memberAt(updated.home, released);
     const { output } = await vouchsafe(['identity', 'restore', '--home', older.home], released);
     expect(output.match(/Not restored: The dataset .*payload version 3/g)).toHaveLength(2);
-    expect(await older.types('share', 'list')).not.toContainEqual(expect.objectContaining({ shareId: sealed.shareId }));
+    expect(await older.cli('share', 'list')).not.toContainEqual(expect.objectContaining({ shareId: sealed.shareId }));
 
     const own = await shareFile(older, partner, 'Own');
     expect(own.accepted).toMatchObject({ sealed: false, readers: { level: 'operator', text: expect.stringContaining('can read it') } });
@@ -142,9 +142,9 @@ describe('version 0.3.0, which does not support sealed shares', () => {
     expect(await plant.share(sealed.shareId)).toMatchObject({ state: 'active', openOffers: 1 });
     expect(await plant.share(unoffered.shareId)).toMatchObject({ state: 'active', openOffers: 0 });
 
-    expect(await updated.types('identity', 'restore')).toMatchObject({ missing: [] });
+    expect(await updated.cli('identity', 'restore')).toMatchObject({ missing: [] });
     expect(await updated.share(own.shareId)).toMatchObject({ state: 'active', sealed: false, delivered: 1 });
-    await updated.types('share', 'confirm', unoffered.shareId, '--code', unoffered.accepted.code);
+    await updated.cli('share', 'confirm', unoffered.shareId, '--code', unoffered.accepted.code);
     await updated.start();
     await unoffered.expectDelivery().finally(updated.stop);
   });
@@ -153,7 +153,7 @@ describe('version 0.3.0, which does not support sealed shares', () => {
     scene.whileAuthorityRuns(released, async () => {
       const add = ['share', 'add', (await draft(plant)).datasetId, '--with', 'Early', '--out', scene.at('early')];
       expect((await plant.run(...add)).errors).toMatch(/SHARE_NEEDS_UPDATE.*update the network.*--unsealed/s);
-      expect(await plant.types(...add, '--unsealed')).toMatchObject({ sealed: false });
+      expect(await plant.cli(...add, '--unsealed')).toMatchObject({ sealed: false });
     }));
 
   test('its storage nodes carry a sealed share', async () => {
@@ -172,7 +172,7 @@ describe('version 0.3.0, which does not support fleet invitations', () => {
 
   const fileOf = (name: string) => scene.at('out', `${name}.vouchsafe-invitation`);
   const invite = (name: string) => ['fleet', 'invite', 'presses', name, '--out', scene.at('out')];
-  const asReleased = ({ home }: Member, ...words: string[]) => vouchsafe([...words, '--home', home], released);
+  const asReleased = ({ home }: CliMember, ...args: string[]) => vouchsafe([...args, '--home', home], released);
   const failure = (words: RegExp) => ({ code: 1, errors: expect.stringMatching(words) });
 
   beforeAll(async () => {
@@ -181,8 +181,8 @@ describe('version 0.3.0, which does not support fleet invitations', () => {
     maker = await scene.member('inviter');
     customer = await scene.member('customer');
     writeFileSync(scene.at('presses.json'), templateText(presses));
-    await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('presses'));
-    ({ code } = await maker.types(...invite('Acme')));
+    await maker.cli('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('presses'));
+    ({ code } = await maker.cli(...invite('Acme')));
   });
 
   test('it refuses the file, as a member and as a newcomer', async () => {
@@ -196,8 +196,8 @@ describe('version 0.3.0, which does not support fleet invitations', () => {
   });
 
   test('it refuses the homes of both sides, and leaves their invitation as it is', async () => {
-    await customer.types('fleet', 'supply', fileOf('Acme'), '--code', code);
-    const views = async () => [await maker.types('fleet', 'customers', 'presses'), await customer.types('fleet', 'supplied', 'list')];
+    await customer.cli('fleet', 'supply', fileOf('Acme'), '--code', code);
+    const views = async () => [await maker.cli('fleet', 'customers', 'presses'), await customer.cli('fleet', 'supplied', 'list')];
     const before = await views();
     expect(before).toMatchObject([[{ state: 'bound' }], [{ state: 'bound' }]]);
     for (const member of [maker, customer])
@@ -206,7 +206,7 @@ describe('version 0.3.0, which does not support fleet invitations', () => {
   });
 
   test('with its storage nodes, both sides ask for an update, and the suggested fix works', async () => {
-    await maker.types(...invite('Birch'));
+    await maker.cli(...invite('Birch'));
     await scene.restartStorageNodes(released);
     const needsUpdate = failure(/storage nodes need an update.*Ask the operator/s);
     const supply = ['fleet', 'supply', fileOf('Birch'), '--code', code];
@@ -215,9 +215,9 @@ describe('version 0.3.0, which does not support fleet invitations', () => {
     expect(await customer.run(...supply)).toMatchObject(needsUpdate);
 
     await scene.restartStorageNodes({ passphrase: lock.passphrase });
-    expect((await maker.types(...invite('Cedar'))).invitations).toMatchObject([{ file: fileOf('Cedar'), isNew: true }]);
+    expect((await maker.cli(...invite('Cedar'))).invitations).toMatchObject([{ file: fileOf('Cedar'), isNew: true }]);
     // The older nodes had no mailboxes, so the maker's program must refill them.
-    await maker.types('fleet', 'customers', 'presses');
-    expect(await customer.types(...supply)).toMatchObject({ state: 'waiting' });
+    await maker.cli('fleet', 'customers', 'presses');
+    expect(await customer.cli(...supply)).toMatchObject({ state: 'waiting' });
   });
 });

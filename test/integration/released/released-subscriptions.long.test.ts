@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { type Run, type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { admit, draft, type Member, sell, typist } from '../../kit/commands/typing-member.ts';
+import { admit, type CliMember, draft, jsonCli, sell } from '../../kit/commands/typing-member.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { freePortsInARow, storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
@@ -23,7 +23,7 @@ const from = new Date(firstMs).toISOString();
 const until = new Date(firstMs + 100 * HOUR_MS).toISOString();
 
 /** A member who both sells and buys. */
-interface Trader extends Member {
+interface Trader extends CliMember {
   readonly program: Run;
   readonly source: InfluxSource;
   /** Returns the path of a file that belongs to this member's sales, such as the table of its buyer. */
@@ -43,7 +43,7 @@ function sendMinutes(owner: Trader, machine: string, hour: number, minutes: numb
 
 /** Waits until the partner's request has reached the owner. */
 async function confirmShare(owner: Trader, partner: string, code: string): Promise<void> {
-  await expect.poll(() => owner.types('share', 'confirm', partner, '--code', code), patiently).toMatchObject({ state: 'active' });
+  await expect.poll(() => owner.cli('share', 'confirm', partner, '--code', code), patiently).toMatchObject({ state: 'active' });
 }
 
 async function expectInFleet(owner: Trader, ...hours: number[]): Promise<void> {
@@ -68,8 +68,8 @@ describe.each([
   const pressSubscriptions = new Map<Trader, string>();
   let services: Service | undefined;
   let released: Run;
-  let releasedMember: Member;
-  let newMember: Member;
+  let releasedMember: CliMember;
+  let newMember: CliMember;
   let releasedTrader: Trader;
   let newTrader: Trader;
   let owner: Trader;
@@ -80,10 +80,10 @@ describe.each([
     services = await serve(['network', 'start', '--home', network], storyServices, operator);
   }
 
-  async function startTrader(member: Member, program: Run): Promise<Trader> {
+  async function startTrader(member: CliMember, program: Run): Promise<Trader> {
     running.push(await serve(['run', '--home', member.home], 1, program));
     const port = await freePortsInARow(1);
-    const { token } = await member.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
+    const { token } = await member.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
     return { ...member, program, source: { port, token }, at: (name) => `${member.home}-${name}` };
   }
 
@@ -94,7 +94,7 @@ describe.each([
 
   beforeAll(async () => {
     released = { passphrase, checkout: await releasedCheckout(release) };
-    await typist(released)('network', 'create', '--home', network, '--first-port', '0');
+    await jsonCli(released)('network', 'create', '--home', network, '--first-port', '0');
     await startNetwork(released);
     releasedMember = await admit(network, released, 'Rita', released);
     newMember = await admit(network, released, 'Nina', current);
@@ -128,8 +128,8 @@ describe.each([
         const periods = ['--period', '1h', '--from', from, '--grace', '1s'];
         // The buyers and storage nodes of c9ea441 must ignore the deadline.
         const deadline = ownerProgram !== 'c9ea441' ? ['--record-within', '1d'] : [];
-        const { link } = await owner.types('feed', 'add', 'Press', ...columns, ...periods, ...deadline, '--price', '0.5');
-        const { subscriptionId } = await buyer.types(
+        const { link } = await owner.cli('feed', 'add', 'Press', ...columns, ...periods, ...deadline, '--price', '0.5');
+        const { subscriptionId } = await buyer.cli(
           'subscription',
           'add',
           link,
@@ -151,7 +151,7 @@ describe.each([
           await sendMinutes(owner, 'mill', 0, 2);
           const columns = ['--source', 'press', '--columns', 'mill.heat=parts', '--every', '5min', '--take', 'mean', '--keep-days', '1'];
           const hours = ['--hours', 'Mon-Fri 07:30-16:15', '--zone', 'Europe/Berlin', '--check-on-delivery'];
-          const { link, takes } = await owner.types(
+          const { link, takes } = await owner.cli(
             'feed',
             'add',
             'Mill',
@@ -165,12 +165,12 @@ describe.each([
             '0.5',
           );
           expect(takes).toEqual([{ title: 'parts', take: 'last' }]);
-          const added = await buyer.types('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until);
-          await owner.types('feed', 'change', 'Mill', '--days-off', '2030-05-01');
+          const added = await buyer.cli('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until);
+          await owner.cli('feed', 'change', 'Mill', '--days-off', '2030-05-01');
           await sendMinutes(owner, 'mill', 1, 2);
-          await expect.poll(() => buyer.types('subscription', 'show', added.subscriptionId), patiently).toMatchObject({ paid: 2 });
-          expect(await buyer.types('catalogue', 'show', link)).toMatchObject({ version: 2 });
-          await buyer.types('subscription', 'stop', added.subscriptionId);
+          await expect.poll(() => buyer.cli('subscription', 'show', added.subscriptionId), patiently).toMatchObject({ paid: 2 });
+          expect(await buyer.cli('catalogue', 'show', link)).toMatchObject({ version: 2 });
+          await buyer.cli('subscription', 'stop', added.subscriptionId);
         });
 
       if (hasShares)
@@ -178,13 +178,13 @@ describe.each([
           const { datasetId, file } = await draft(owner);
           const invitation = owner.at('lab.vouchsafe-share');
           // The released buyer must ignore an admission. A released authority makes none, so the file gets an invented one.
-          await owner.types('share', 'add', datasetId, '--with', 'Lab', '--original', '--out', invitation, ...unsealed);
+          await owner.cli('share', 'add', datasetId, '--with', 'Lab', '--original', '--out', invitation, ...unsealed);
           const { share, network: networkFile } = readInvitation(readFileSync(invitation, 'utf8'));
           const admission = { secret: share.key, authority: share.owner, expiresAtMs: firstMs };
           writeFileSync(invitation, invitationText(share, networkFile, { admission, invitee: 'Lab', from: 'Plant' }));
-          await confirmShare(owner, 'Lab', (await buyer.types('share', 'accept', invitation)).code);
-          const { offerId } = await buyer.types('share', 'accept', invitation, '--wait', '600');
-          await buyer.types('purchase', 'save', offerId, `${file}.copy`);
+          await confirmShare(owner, 'Lab', (await buyer.cli('share', 'accept', invitation)).code);
+          const { offerId } = await buyer.cli('share', 'accept', invitation, '--wait', '600');
+          await buyer.cli('purchase', 'save', offerId, `${file}.copy`);
           expect(readFileSync(`${file}.copy`, 'utf8')).toBe(readFileSync(file, 'utf8'));
         });
 
@@ -192,13 +192,13 @@ describe.each([
         test("share a feed that fits the template of the buyer's fleet", async () => {
           await sendMinutes(owner, 'lathe', 0, 1);
           const columns = ['--source', 'press', '--columns', 'lathe.heat=heat', '--grace', '1s'];
-          const model = await owner.types('feed', 'add', 'Model', ...columns, '--period', '1h', '--price', '1');
+          const model = await owner.cli('feed', 'add', 'Model', ...columns, '--period', '1h', '--price', '1');
           const template = owner.at('lathes.json');
-          await buyer.types('fleet', 'create', 'lathes', '--like', model.link, '--into', owner.at('lathes'), '--out', template);
-          await owner.types('feed', 'add', 'Lathe', '--template', template, ...columns, '--yes');
+          await buyer.cli('fleet', 'create', 'lathes', '--like', model.link, '--into', owner.at('lathes'), '--out', template);
+          await owner.cli('feed', 'add', 'Lathe', '--template', template, ...columns, '--yes');
           const invitation = owner.at('lathe.vouchsafe-share');
-          await owner.types('share', 'add', 'Lathe', '--with', 'Maker', '--out', invitation, ...unsealed);
-          await confirmShare(owner, 'Maker', (await buyer.types('fleet', 'add', 'lathes', invitation, '--as', 'SN-1')).code);
+          await owner.cli('share', 'add', 'Lathe', '--with', 'Maker', '--out', invitation, ...unsealed);
+          await confirmShare(owner, 'Maker', (await buyer.cli('fleet', 'add', 'lathes', invitation, '--as', 'SN-1')).code);
           await expectInFleet(owner, 0);
         });
 
@@ -213,8 +213,8 @@ describe.each([
 
   describe('after the operator has updated', () => {
     beforeAll(async () => {
-      for (const { types } of [releasedTrader, newTrader])
-        await types('feed', 'change', 'Press', '--add-columns', 'press.force=force', '--price', '2');
+      for (const { cli } of [releasedTrader, newTrader])
+        await cli('feed', 'change', 'Press', '--add-columns', 'press.force=force', '--price', '2');
       await startNetwork(current);
     });
 
@@ -224,18 +224,18 @@ describe.each([
       test('deliver an added column at the old price', async () => {
         const subscriptionId = pressSubscriptions.get(buyer) ?? '';
         await deliver(owner, 1, ['heat,force', '20,', '21,1']);
-        expect(await buyer.types('subscription', 'stop', subscriptionId)).toMatchObject({ state: 'stopped', paid: 2, spent: '1' });
-        expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '1' });
+        expect(await buyer.cli('subscription', 'stop', subscriptionId)).toMatchObject({ state: 'stopped', paid: 2, spent: '1' });
+        expect(await owner.cli('feed', 'show', 'Press')).toMatchObject({ earned: '1' });
       });
 
       if (hasShares)
         test('continue the share until the owner ends it', async () => {
           await sendMinutes(owner, 'lathe', 1, 1);
           await expectInFleet(owner, 0, 1);
-          await owner.types('share', 'end', 'Maker');
+          await owner.cli('share', 'end', 'Maker');
           const ended = (side: string) => expect.objectContaining({ side, kind: 'feed', state: 'ended', delivered: 2 });
-          await expect.poll(() => owner.types('share', 'list'), patiently).toContainEqual(ended('owner'));
-          await expect.poll(() => buyer.types('share', 'list'), patiently).toContainEqual(ended('partner'));
+          await expect.poll(() => owner.cli('share', 'list'), patiently).toContainEqual(ended('owner'));
+          await expect.poll(() => buyer.cli('share', 'list'), patiently).toContainEqual(ended('partner'));
         });
 
       // c9ea441 can neither promise coverage nor add a chart later.
@@ -244,47 +244,47 @@ describe.each([
           await sendMinutes(owner, 'oven', 2, 40);
           await sendMinutes(owner, 'oven', 3, 60);
           const columns = ['--source', 'press', '--columns', 'oven.heat=heat', '--coverage', '95', '--max-gap', '5m'];
-          const { link } = await owner.types('feed', 'add', 'Oven', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
+          const { link } = await owner.cli('feed', 'add', 'Oven', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
           const into = owner.at('oven.csv');
-          const added = await buyer.types('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
+          const added = await buyer.cli('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
           const hours = () => [...new Set(readFileSync(into, 'utf8').match(/(?<=,)\d+/g))];
           await expect.poll(hours, patiently).toEqual(['3']);
 
-          await owner.types('feed', 'change', 'Oven', '--coverage', '60', '--no-max-gap');
+          await owner.cli('feed', 'change', 'Oven', '--coverage', '60', '--no-max-gap');
           await sendMinutes(owner, 'oven', 4, 58);
           await expect.poll(hours, patiently).toEqual(['3', '4']);
-          expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 2, spent: '1' });
+          expect(await buyer.cli('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 2, spent: '1' });
         });
 
       if (ownerProgram !== 'c9ea441')
         test('go on delivering after the feed has added its chart', async () => {
           await sendMinutes(owner, 'kiln', 5, 3);
           const columns = ['--source', 'press', '--columns', 'kiln.heat=heat', '--chart-later'];
-          const { link } = await owner.types('feed', 'add', 'Kiln', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
+          const { link } = await owner.cli('feed', 'add', 'Kiln', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
           const into = owner.at('kiln.csv');
-          const added = await buyer.types('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
+          const added = await buyer.cli('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
           const hours = () => [...new Set(readFileSync(into, 'utf8').match(/(?<=,)\d+/g))];
           await expect.poll(hours, patiently).toEqual(['5']);
           await sendMinutes(owner, 'kiln', 6, 60);
-          await expect.poll(() => buyer.types('catalogue', 'show', link), patiently).toMatchObject({ version: 2 });
+          await expect.poll(() => buyer.cli('catalogue', 'show', link), patiently).toMatchObject({ version: 2 });
           await sendMinutes(owner, 'kiln', 7, 60);
           await expect.poll(hours, patiently).toEqual(['5', '6', '7']);
-          expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 3, spent: '1.5' });
+          expect(await buyer.cli('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 3, spent: '1.5' });
         });
 
       test('trade a listed dataset with a preview', async () => {
         const { datasetId } = await draft(owner);
-        const { link } = await owner.types('catalogue', 'add', datasetId, '--price', '1', '--preview', 'chart', '--check-on-delivery');
-        const { offerId, order } = await buyer.types('catalogue', 'buy', link, '--price', '1', '--wait', '600');
+        const { link } = await owner.cli('catalogue', 'add', datasetId, '--price', '1', '--preview', 'chart', '--check-on-delivery');
+        const { offerId, order } = await buyer.cli('catalogue', 'buy', link, '--price', '1', '--wait', '600');
         expect(order).toBe('paid');
-        expect(await buyer.types('purchase', 'received')).toContainEqual(expect.objectContaining({ offerId, rows: 40 }));
+        expect(await buyer.cli('purchase', 'received')).toContainEqual(expect.objectContaining({ offerId, rows: 40 }));
       });
 
       test('trade a listed part whose import counted an outlier as missing', async () => {
         const file = owner.at('meter.csv');
         writeFileSync(file, 'level\n1.5\n2.5\n-1.8e17\n3.5\n4.5\n');
-        const { datasetId } = await owner.types('dataset', 'import', file);
-        const { link, outliers = [] } = await owner.types(
+        const { datasetId } = await owner.cli('dataset', 'import', file);
+        const { link, outliers = [] } = await owner.cli(
           'catalogue',
           'add',
           datasetId,
@@ -294,7 +294,7 @@ describe.each([
           '--check-on-delivery',
         );
         expect(outliers.join().includes('"level" (cells: 1)')).toBe(ownerProgram !== 'c9ea441');
-        expect(await buyer.types('catalogue', 'buy', link, '--price', '1', '--wait', '600')).toMatchObject({ order: 'paid' });
+        expect(await buyer.cli('catalogue', 'buy', link, '--price', '1', '--wait', '600')).toMatchObject({ order: 'paid' });
       });
     });
   });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { networkShape } from '../../../core/services/operator/founding/creation.ts';
 import { type Run, type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { admit, draft, type Member, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { admit, type CliMember, draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { createStoryNetwork, storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
@@ -33,17 +33,17 @@ async function start(network: string, operator: Run): Promise<void> {
 
 describe('on a network that the second preview created', () => {
   const network = join(folder, 'released-network');
-  let rita: Member;
-  let nina: Member;
+  let rita: CliMember;
+  let nina: CliMember;
   let sold: Awaited<ReturnType<typeof draft>>;
   let unsold: typeof sold;
   const ritasEntry = expect.objectContaining({ title: 'Cooling' });
   const nodesAfterDeleting = async ({ datasetId }: typeof sold) => [
-    ...new Set((await nina.types('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
+    ...new Set((await nina.cli('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
   ];
 
   beforeAll(async () => {
-    await typist(released)('network', 'create', '--home', network, '--first-port', '0');
+    await jsonCli(released)('network', 'create', '--home', network, '--first-port', '0');
     await start(network, released);
     rita = await admit(network, released, 'Rita', released);
     nina = await admit(network, released, 'Nina', current);
@@ -56,13 +56,13 @@ describe('on a network that the second preview created', () => {
 
   test('an owner on the old version answers a request for named owners, is not paid, and takes the offer back', async () => {
     const { datasetId } = await draft(rita);
-    await rita.types('dataset', 'publish', datasetId);
+    await rita.cli('dataset', 'publish', datasetId);
     const conditions = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40'];
-    const { requestId } = await nina.types('request', 'publish', ...conditions, '--price', '1', '--named-owners');
-    const { offerId } = await rita.types('offer', 'make', requestId, datasetId, '--columns', '2');
+    const { requestId } = await nina.cli('request', 'publish', ...conditions, '--price', '1', '--named-owners');
+    const { offerId } = await rita.cli('offer', 'make', requestId, datasetId, '--columns', '2');
     expect((await vouchsafe(['purchase', 'accept', offerId, '--home', nina.home], current)).errors).toContain('OWNER_NOT_NAMED');
-    await rita.types('offer', 'revoke', offerId);
-    expect(await nina.types('request', 'offers', requestId)).toMatchObject([{ state: 'unsold', ownerName: null }]);
+    await rita.cli('offer', 'revoke', offerId);
+    expect(await nina.cli('request', 'offers', requestId)).toMatchObject([{ state: 'unsold', ownerName: null }]);
   });
 
   test('a current owner records without proofs, and sells to a buyer on the old version who needs them', async () => {
@@ -72,23 +72,23 @@ describe('on a network that the second preview created', () => {
 
   test('an old storage node deletes what it can, and the catalogue entry disappears for a member on the old version', async () => {
     unsold = await draft(nina);
-    await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
+    await nina.cli('dataset', 'publish', unsold.datasetId, '--no-proofs');
     expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
-    expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
+    expect(await rita.cli('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
   });
 
   test('with old storage nodes, the catalogue can be read, but a listing with a price needs their update', async () => {
     const priced = await draft(nina);
-    expect(await nina.types('catalogue', 'list')).toContainEqual(ritasEntry);
+    expect(await nina.cli('catalogue', 'list')).toContainEqual(ritasEntry);
     const { errors } = await vouchsafe(['catalogue', 'add', priced.datasetId, '--price', '1', '--home', nina.home], current);
     expect(errors).toMatch(/LISTING_NEEDS_UPDATE.*need an update.*1, 2, 3, 4/s);
   });
 
   test('a data preview needs one updated storage node, is not shown as checked by an old judge, and breaks no old program', async () => {
     const { datasetId } = await draft(nina);
-    await nina.types('dataset', 'publish', datasetId);
+    await nina.cli('dataset', 'publish', datasetId);
     const request = ['requirement', 'publish', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1'];
-    const offer = ['offer', 'make', (await rita.types(...request)).requestId, datasetId, '--columns', '2', '--preview', 'rows'];
+    const offer = ['offer', 'make', (await rita.cli(...request)).requestId, datasetId, '--columns', '2', '--preview', 'rows'];
     expect((await vouchsafe([...offer, '--home', nina.home], current)).errors).toMatch(/PREVIEW_NEEDS_UPDATE.*1, 2, 3, 4/s);
 
     await services?.stop();
@@ -97,12 +97,12 @@ describe('on a network that the second preview created', () => {
     services = { stop: async () => void (await Promise.all(running.map((service) => service.stop()))) };
     running.push(await serve(['pkg', '--home', pkg], 1, released));
     for (const home of proxies) running.push(await serve(['proxy', '--home', home], 1, home === proxies[2] ? current : released));
-    expect((await nina.types('status')).updatesNeeded).toEqual({ storageNodes: [1, 2, 4], judges: [expect.any(String)] });
+    expect((await nina.cli('status')).updatesNeeded).toEqual({ storageNodes: [1, 2, 4], judges: [expect.any(String)] });
 
-    const { offerId } = await nina.types(...offer);
+    const { offerId } = await nina.cli(...offer);
     // A copy of Rita's home shows what she would see after an update.
     cpSync(rita.home, `${rita.home}-updated`, { recursive: true });
-    expect(await memberAt(`${rita.home}-updated`, current).types('offer', 'preview', offerId)).toMatchObject({
+    expect(await memberAt(`${rita.home}-updated`, current).cli('offer', 'preview', offerId)).toMatchObject({
       level: 'rows',
       rows: 40,
       first: '2024-03-01T10:10:00Z',
@@ -110,9 +110,9 @@ describe('on a network that the second preview created', () => {
       checked: false,
       judges: { outdated: [expect.any(String)] },
     });
-    await rita.types('purchase', 'accept', offerId);
-    expect(await typist(released)('judge', offerId, '--decide', '--network-home', network)).toMatchObject({ asRecorded: true });
-    expect(await nina.types('offer', 'continue', offerId)).toMatchObject({ state: 'paid' });
+    await rita.cli('purchase', 'accept', offerId);
+    expect(await jsonCli(released)('judge', offerId, '--decide', '--network-home', network)).toMatchObject({ asRecorded: true });
+    expect(await nina.cli('offer', 'continue', offerId)).toMatchObject({ state: 'paid' });
   });
 
   test("after the operator and an owner update, the owner's old draft is recorded and sold to a buyer on the old version", async () => {
@@ -132,8 +132,8 @@ describe('on a network that the second preview created', () => {
     const file = join(folder, 'flow.csv');
     writeFileSync(file, 'time,Flow (ML/d)\n2024-03-01T10:00:00Z,5000\n2024-03-02T10:00:00Z,5100\n');
     const ada = join(folder, 'Ada');
-    const { datasetId } = await memberAt(ada, released).types('dataset', 'import', file);
-    const listed = await memberAt(ada, current).types('dataset', 'list');
+    const { datasetId } = await memberAt(ada, released).cli('dataset', 'import', file);
+    const listed = await memberAt(ada, current).cli('dataset', 'list');
     expect(listed).toContainEqual(expect.objectContaining({ datasetId, misreadUnits: [expect.anything()] }));
   });
 
@@ -142,14 +142,14 @@ describe('on a network that the second preview created', () => {
   test('a current buyer buys a listed dataset, while a member on the old version reads the catalogue and open requests', async () => {
     const ada = memberAt(join(folder, 'Ada'), current);
     const { datasetId } = await draft(nina);
-    const { listingId } = await nina.types('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery');
+    const { listingId } = await nina.cli('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery');
     // The order stays open until Nina's program runs.
-    const { requestId } = await ada.types('catalogue', 'buy', listingId, '--wait', '0');
-    expect(await rita.types('catalogue', 'list')).toContainEqual(ritasEntry);
-    expect(await rita.types('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
+    const { requestId } = await ada.cli('catalogue', 'buy', listingId, '--wait', '0');
+    expect(await rita.cli('catalogue', 'list')).toContainEqual(ritasEntry);
+    expect(await rita.cli('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
     const selling = await serve(['run', '--home', nina.home], 1, current);
     onTestFinished(() => selling.stop());
-    expect(await ada.types('catalogue', 'buy', listingId, '--wait', '600')).toMatchObject({ requestId, datasetId, order: 'paid' });
+    expect(await ada.cli('catalogue', 'buy', listingId, '--wait', '600')).toMatchObject({ requestId, datasetId, order: 'paid' });
   });
 });
 
@@ -158,6 +158,6 @@ test('a member on the second preview joins a network that the current version cr
   await createStoryNetwork(folder, passphrase);
   await start(network, current);
   const rolf = await admit(network, current, 'Rolf', released);
-  const request = await rolf.types('requirement', 'publish', '--column', 'value', '--between', '0', '1', '--price', '1');
+  const request = await rolf.cli('requirement', 'publish', '--column', 'value', '--between', '0', '1', '--price', '1');
   expect(request).toMatchObject({ state: 'published' });
 });

@@ -13,9 +13,9 @@ import { advanceBuying, saveBought } from '../../../core/services/member/buying/
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { removeDataset } from '../../../core/services/member/data/datasets/datasets.ts';
 import { advanceTable, tableOfDataset } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
-import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import { restoreMemberHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
 import type { Call } from '../../../core/services/member/work/member.ts';
 import { requireUpgraded } from '../../../core/services/network/upgraded.ts';
@@ -33,8 +33,8 @@ const BOND = PRICE / 100n;
 const host = { notify: () => undefined, log: () => undefined, translate: english };
 
 let net: FirstNetwork;
-let owner: Participant;
-let buyer: Participant;
+let owner: OpenHome;
+let buyer: OpenHome;
 
 beforeAll(async () => {
   net = await startFirstNetwork();
@@ -44,9 +44,9 @@ beforeAll(async () => {
 afterAll(() => net.end());
 
 /** Reopens a home with the upgraded network file. */
-async function renewed(name: string, participant: Participant): Promise<Participant> {
-  expect(await participant.renewNetwork()).toBe(true);
-  await participant.close();
+async function renewed(name: string, openHome: OpenHome): Promise<OpenHome> {
+  expect(await openHome.renewNetwork()).toBe(true);
+  await openHome.close();
   return net.open(name);
 }
 
@@ -94,8 +94,8 @@ test('commands buy an offer that the buyer first sees after the upgrade, while `
   const service = begin(['run', '--home', buyer.home], lock);
   onTestFinished(() => service.end('SIGKILL'));
   await service.says('ready: ');
-  const run = async (...words: string[]) => {
-    const { code, output, errors } = await vouchsafe([...words, '--home', buyer.home], lock);
+  const run = async (...args: string[]) => {
+    const { code, output, errors } = await vouchsafe([...args, '--home', buyer.home], lock);
     expect({ code, errors }, output).toEqual({ code: 0, errors: '' });
     return output;
   };
@@ -169,7 +169,7 @@ test('the owner sees a dataset of version 1 with its rows, and a restore finds i
   expect(page.totalRows).toBe(dataset.rows);
   expect(page.rows.map(({ length }) => length)).toEqual([dataset.columns.length, dataset.columns.length]);
   await owner.documents.remove(offerDocument(offers.paid));
-  const { restored } = await restoreParticipant(owner);
+  const { restored } = await restoreMemberHome(owner);
   expect(restored).toContainEqual({ kind: 'offer', id: offers.paid, state: 'ended', known: false });
   await program.close();
 });

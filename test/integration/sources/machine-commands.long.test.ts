@@ -35,9 +35,9 @@ beforeAll(async () => {
 afterAll(() => network.end());
 
 /** The password follows the passphrase on the same file descriptor. */
-async function source(words: readonly string[], typed?: string) {
+async function source(args: readonly string[], typed?: string) {
   const secret = typed === undefined ? [] : ['--user', 'anna', '--password-fd', '3'];
-  const ended = await vouchsafe(['source', ...words, ...secret, '--home', home], {
+  const ended = await vouchsafe(['source', ...args, ...secret, '--home', home], {
     ...run,
     passphrase: `${run.passphrase}\n${typed ?? ''}`,
   });
@@ -45,8 +45,8 @@ async function source(words: readonly string[], typed?: string) {
   return ended;
 }
 
-async function json(words: readonly string[], typed?: string) {
-  const { output, errors, code } = await source([...words, '--json'], typed);
+async function json(args: readonly string[], typed?: string) {
+  const { output, errors, code } = await source([...args, '--json'], typed);
   const result = JSON.parse(output);
   expect(code, errors).toBe('error' in result ? 1 : 0);
   return result;

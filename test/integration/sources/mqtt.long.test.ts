@@ -11,7 +11,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import { connectAsync } from 'mqtt';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createWebSocketStream, WebSocketServer } from 'ws';
-import { certificateViewOf } from '../../../core/adapters/sources/machine-errors.ts';
+import { describeServerCertificate } from '../../../core/adapters/sources/machine-errors.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { MachineAccess } from '../../../core/operations/machines.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
@@ -29,7 +29,7 @@ const file = (name: string) => join(folder, name);
 const login = { user: 'anna', password: 'right one' };
 const name = 'plant';
 
-const fingerprintOf = (who: string) => certificateViewOf(readFileSync(file(`${who}.pem`))).fingerprint;
+const fingerprintOf = (who: string) => describeServerCertificate(readFileSync(file(`${who}.pem`))).fingerprint;
 const identityOf = (who: string) => ({ certificate: file(`${who}.pem`), key: file(`${who}.key`) });
 const withTls = (who: string, ...more: string[]) => [
   ...[`certfile ${file(`${who}.pem`)}`, `keyfile ${file(`${who}.key`)}`, `cafile ${file('authority.pem')}`],

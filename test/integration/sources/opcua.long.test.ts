@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { certificateViewOf } from '../../../core/adapters/sources/machine-errors.ts';
+import { describeServerCertificate } from '../../../core/adapters/sources/machine-errors.ts';
 import { makeOwnCertificate } from '../../../core/adapters/sources/opcua/own-certificate.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { NS_PER_MS } from '../../../core/dataset/readings/readings.ts';
@@ -27,7 +27,7 @@ let server: Awaited<ReturnType<typeof startAsyncua>>;
 let scene: SourceScene;
 
 const url = () => `opc.tcp://127.0.0.1:${options.port}`;
-const fingerprint = () => certificateViewOf(options.certificate.certificate).fingerprint;
+const fingerprint = () => describeServerCertificate(options.certificate.certificate).fingerprint;
 const login = (password = 'secret') => ({ user: 'anna', password, fingerprint: fingerprint() });
 const meets = (code: string | undefined, source = name) =>
   vi.waitFor(async () => expect((await scene.call('source.get', { name: source })).obstacle?.code).toBe(code), patiently);

@@ -195,24 +195,24 @@ test('the commands add, show and remove a source, whose process ends with a kill
   const { home } = network.owner;
   await network.owner.close();
   const run = network.lock;
-  const types = async (...words: string[]) => {
-    const { output, errors, code } = await vouchsafe(['source', ...words, '--home', home, '--json'], run);
+  const cli = async (...args: string[]) => {
+    const { output, errors, code } = await vouchsafe(['source', ...args, '--home', home, '--json'], run);
     expect(code, errors).toBe(0);
     return JSON.parse(output);
   };
-  const { url, token, state } = await types('add', 'press', 'influx://127.0.0.1:0', '--keep-mb', '5');
+  const { url, token, state } = await cli('add', 'press', 'influx://127.0.0.1:0', '--keep-mb', '5');
   const write = (shown: string) =>
     fetch(`${url.replace('influx', 'http')}/write?precision=s&p=${shown}`, { method: 'POST', body: lines(0, 2) });
   const program = begin(['run', '--home', home], run);
   await program.says('ready: ');
   await scene.until(async () => (await write(token).catch(() => undefined))?.status === 204); // no listener answers
-  const renewed = await types('token', 'press');
+  const renewed = await cli('token', 'press');
   expect([state, renewed.state, (await write(token)).status]).toEqual(['stopped', 'receiving', 401]);
   await program.end('SIGKILL');
   await scene.until(async () => (await write(renewed.token).catch(() => undefined)) === undefined); // no listener answers
-  expect(await types('show', 'press')).toMatchObject({ state: 'stopped', keepBytes: 5e6, series: [{ name: 'm.v', last: '1' }] });
-  await types('remove', 'press');
-  expect(await types('list')).toEqual([]);
+  expect(await cli('show', 'press')).toMatchObject({ state: 'stopped', keepBytes: 5e6, series: [{ name: 'm.v', last: '1' }] });
+  await cli('remove', 'press');
+  expect(await cli('list')).toEqual([]);
 });
 
 test('`run` collects readings while it builds the index of the chain', async () => {
@@ -229,12 +229,11 @@ test('`run` collects readings while it builds the index of the chain', async () 
   const building = Promise.withResolvers<void>();
   const relay = node.lie;
   node.lie = (call, ask) => (call.method === 'eth_getLogs' ? new Promise(() => building.resolve()) : relay(call, ask));
-  const types = async (...words: string[]) =>
-    JSON.parse((await vouchsafe(['source', ...words, '--home', home, '--json'], site.lock)).output);
-  const { url, token } = await types('add', 'press', 'influx://127.0.0.1:0');
+  const cli = async (...args: string[]) => JSON.parse((await vouchsafe(['source', ...args, '--home', home, '--json'], site.lock)).output);
+  const { url, token } = await cli('add', 'press', 'influx://127.0.0.1:0');
   const program = begin(['run', '--home', home], site.lock);
   await Promise.all([program.says('ready: '), building.promise]);
   await sendLines({ port: Number(new URL(url).port), token }, lines(0, 2));
-  expect(await types('show', 'press')).toMatchObject({ state: 'receiving', series: [{ name: 'm.v', last: '1' }] });
+  expect(await cli('show', 'press')).toMatchObject({ state: 'receiving', series: [{ name: 'm.v', last: '1' }] });
   await program.end('SIGTERM');
 });

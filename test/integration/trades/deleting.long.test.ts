@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { DeletionView } from '../../../core/operations/deletions.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { draftSale } from '../../../core/services/member/selling/offers/offers.ts';
@@ -25,8 +25,8 @@ let buyer: MemberProgram;
 let files = 0;
 const faults: string[] = [];
 
-const programOf = (participant: Participant) =>
-  openProgram(participant, { notify: () => undefined, log: (line) => faults.push(line), translate: english });
+const programOf = (openHome: OpenHome) =>
+  openProgram(openHome, { notify: () => undefined, log: (line) => faults.push(line), translate: english });
 const ada: Call = (name, request) => owner.call(name, request, { isCommand: true });
 const carl: Call = (name, request) => buyer.call(name, request, { isCommand: true });
 const at = (...names: string[]) => join(net.folder, ...names);
@@ -107,7 +107,7 @@ test('lets a running sale finish, takes everything else back, and is not undone 
   owner = await programOf(await net.reopen('owner'));
   const sold = await offered(first, datasetId);
   const open = await offered(second, datasetId);
-  await draftSale(owner.member.participant, third, datasetId);
+  await draftSale(owner.member.openHome, third, datasetId);
   // The buyer pays, but has not received the data when the owner deletes it.
   const stop = new AbortController();
   const onProgress = ({ state }: { state?: string }) => (state === 'bought' ? stop.abort() : undefined);
@@ -139,9 +139,9 @@ test('lets a running sale finish, takes everything else back, and is not undone 
   expect(await codeOf(offered(third, datasetId))).toBe('PROXY_DATASET_DELETED');
   const config = { home: at('phrase'), lock: net.lock };
   const networkFile = readFileSync(at('network', 'network.json'), 'utf8');
-  await (await createParticipant({ ...config, networkFile, phrase: net.owner.phrase })).participant.close();
-  const { participant, report } = await restoreHome(config);
-  await participant.close();
+  await (await createMemberHome({ ...config, networkFile, phrase: net.owner.phrase })).openHome.close();
+  const { openHome, report } = await restoreHome(config);
+  await openHome.close();
   expect([report.restored.filter(({ kind }) => kind === 'dataset'), report.missing]).toMatchObject([[{ state: 'deleted' }], []]);
   expect(filesOf('phrase')).toEqual([]);
 
@@ -173,7 +173,7 @@ test('finishes at the next start, at whichever write the program has crashed', a
   for (let writes = 2, hasCrashed = true; hasCrashed; writes++) {
     const before = filesAtNodes();
     const datasetId = await recorded();
-    const { documents } = owner.member.participant;
+    const { documents } = owner.member.openHome;
     let left = writes;
     hasCrashed = false;
     for (const name of ['save', 'remove'] as const) {
@@ -212,26 +212,26 @@ test('the command finishes a deletion during which both it and a storage node we
   const slow = await inOwnProcess(slowHome);
   // The command saves the nodes' answers together. A paused node keeps it from finishing before the kill arrives.
   process.kill(slow.pid, 'SIGSTOP');
-  const words = ['dataset', 'delete', datasetId, '--home', at('owner')];
+  const args = ['dataset', 'delete', datasetId, '--home', at('owner')];
   /** Runs the command, and kills `victim` or else the command at the first change in `folder`. */
   const killAt = async (folder: string, victim?: typeof node) => {
     const watcher = watch(folder);
-    const command = begin(words, run);
+    const command = begin(args, run);
     await once(watcher, 'change');
     watcher.close();
     await (victim ?? command).end('SIGKILL');
     await command.end('SIGKILL');
   };
   await killAt(at('owner', 'ciphertexts'));
-  const { types } = memberAt(at('owner'), run);
-  expect(await types('dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleting', nodes: [] }));
+  const { cli } = memberAt(at('owner'), run);
+  expect(await cli('dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleting', nodes: [] }));
   await killAt(join(home, 'ciphertexts'), node);
   process.kill(slow.pid, 'SIGCONT');
-  const { code, output, errors } = await vouchsafe(words, run);
+  const { code, output, errors } = await vouchsafe(args, run);
   expect([code, errors, output]).toEqual([0, '', expect.stringContaining('storage node 1: not confirmed: it does not answer')]);
   await net.start(home);
-  expect(await types('dataset', 'delete', datasetId)).toMatchObject({ state: 'deleted' });
-  expect(await types('dataset', 'list', '--deleted')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleted' }));
+  expect(await cli('dataset', 'delete', datasetId)).toMatchObject({ state: 'deleted' });
+  expect(await cli('dataset', 'list', '--deleted')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleted' }));
   expect([filesOf('owner').filter((name) => name.includes(datasetId.slice(2))), filesAtNodes()]).toEqual([[], before]);
   owner = await programOf(await net.reopen('owner'));
 }, 600_000);

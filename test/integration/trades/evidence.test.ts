@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { toHex, utf8 } from '../../../core/base/bytes.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { type Member, memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { type CliMember, jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
 import { type LyingNetwork, startLyingNetwork } from '../../kit/ledger/lying/network.ts';
 import { addBlock, DAY_MS } from '../../kit/ledger/lying/story.ts';
@@ -21,14 +21,14 @@ import { unzip } from '../../kit/tables/zip.ts';
 
 const run = { passphrase: 'a passphrase of a test' };
 let net: LyingNetwork;
-let ada: Member;
-let carl: Member;
+let ada: CliMember;
+let carl: CliMember;
 let paid: string;
 let refunded: string;
 
 const at = (name: string) => join(net.folder, name);
 const withNetwork = () => ['--network', at('network/network.json')];
-const verify = (file: string, ...flags: string[]) => typist({})('evidence', 'verify', at(file), ...withNetwork(), ...flags);
+const verify = (file: string, ...flags: string[]) => jsonCli({})('evidence', 'verify', at(file), ...withNetwork(), ...flags);
 
 async function errorOf(...args: string[]): Promise<{ code: string; what: string }> {
   const { code, output } = await vouchsafe([...args, '--json'], args.includes('--home') ? run : {});
@@ -37,10 +37,10 @@ async function errorOf(...args: string[]): Promise<{ code: string; what: string 
 }
 
 async function makeOffer(rows: number, ...flags: string[]): Promise<string> {
-  const { requestId } = await carl.types('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags);
-  const { datasetId } = await ada.types('dataset', 'import', writeReadings(at(`plant-${rows}.csv`), rows));
-  await ada.types('dataset', 'publish', datasetId, '--no-proofs');
-  return (await ada.types('offer', 'make', requestId, datasetId)).offerId;
+  const { requestId } = await carl.cli('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags);
+  const { datasetId } = await ada.cli('dataset', 'import', writeReadings(at(`plant-${rows}.csv`), rows));
+  await ada.cli('dataset', 'publish', datasetId, '--no-proofs');
+  return (await ada.cli('offer', 'make', requestId, datasetId)).offerId;
 }
 
 beforeAll(async () => {
@@ -61,16 +61,16 @@ afterAll(() => net.end());
 test('refuses a trade that has not ended', async () => {
   const save = () => errorOf('evidence', 'save', paid, at('early.zip'), '--home', carl.home);
   expect(await save()).toMatchObject({ code: 'EVIDENCE_NOT_AVAILABLE', what: expect.stringContaining('Nobody has bought') });
-  await carl.types('purchase', 'accept', paid);
+  await carl.cli('purchase', 'accept', paid);
   expect(await save()).toMatchObject({ code: 'EVIDENCE_NOT_AVAILABLE', what: expect.stringContaining('not ended') });
-  await carl.types('purchase', 'confirm', paid);
+  await carl.cli('purchase', 'confirm', paid);
 });
 
 test('says what the file reveals, and replaces no file', async () => {
-  const { reveals } = await carl.types('evidence', 'save', paid, at('paid.zip'), '--with-data', '--dry-run');
+  const { reveals } = await carl.cli('evidence', 'save', paid, at('paid.zip'), '--with-data', '--dry-run');
   expect(reveals.at(-1)).toContain('Every reading of the table, without encryption (rows: 3100, columns: 3)');
   expect(existsSync(at('paid.zip'))).toBe(false);
-  await carl.types('evidence', 'save', paid, at('paid.zip'), '--with-data');
+  await carl.cli('evidence', 'save', paid, at('paid.zip'), '--with-data');
   expect(await errorOf('evidence', 'save', paid, at('paid.zip'), '--home', carl.home)).toMatchObject({ code: 'FILE_EXISTS' });
 });
 
@@ -78,12 +78,12 @@ test('the owner saves the same evidence, although one node sends false certifica
   const withoutVotes = (block: { certificate: object }) => ({ ...block, certificate: { ...block.certificate, votes: '0x00' } });
   net.setLies(changing('vouchsafe_certifiedBlock', withoutVotes), honest);
   onTestFinished(() => net.setLies(honest));
-  await ada.types('evidence', 'save', paid, at('owner.zip'), '--with-data');
+  await ada.cli('evidence', 'save', paid, at('owner.zip'), '--with-data');
   expect(await unzip(at('owner.zip'))).toEqual(await unzip(at('paid.zip')));
 });
 
 test('by default, the file has no table, seed or name', async () => {
-  await carl.types('evidence', 'save', paid, at('plain.zip'));
+  await carl.cli('evidence', 'save', paid, at('plain.zip'));
   const files = await unzip(at('plain.zip'));
   const [, seed = ''] = /"seed":"0x(\w{64})"/.exec(String((await unzip(at('paid.zip')))['table.bin'])) ?? [];
   expect(files).not.toHaveProperty(['table.bin']);
@@ -92,13 +92,13 @@ test('by default, the file has no table, seed or name', async () => {
 });
 
 test('shows a refund, and that the readings were left to the check on delivery', async () => {
-  await carl.types('purchase', 'accept', refunded);
+  await carl.cli('purchase', 'accept', refunded);
   await net.stopPrograms();
   net.skip(8 * DAY_MS);
   await addBlock(net.ask);
-  await carl.types('purchase', 'refund', refunded);
-  await carl.types('evidence', 'save', refunded, at('refunded.zip'), '--with-data');
-  await ada.types('evidence', 'save', refunded, at('refunded-plain.zip'));
+  await carl.cli('purchase', 'refund', refunded);
+  await carl.cli('evidence', 'save', refunded, at('refunded.zip'), '--with-data');
+  await ada.cli('evidence', 'save', refunded, at('refunded-plain.zip'));
   const { outcome, checks, notProved } = await verify('refunded-plain.zip');
   expect(outcome).toBe('no-verdict');
   expect(checks.join()).not.toMatch(/confirmation|readings|table/);
@@ -116,7 +116,7 @@ test('a stranger verifies the trade without asking the network, and saves the ta
   expect(result).toMatchObject({ verdict: 'verified', offerId: paid, outcome: 'paid', price: '5', rows: 3100 });
   expect(result.checks.join()).toMatch(/changes of the validators since then: 1\..*Valid proofs: 2\./);
   expect(result.notProved.join()).toMatch(/One company hosts.*replaced.*no ceremony/);
-  await carl.types('purchase', 'export', paid, at('bought.csv'));
+  await carl.cli('purchase', 'export', paid, at('bought.csv'));
   expect(readFileSync(at('audited.csv'), 'utf8')).toBe(readFileSync(at('bought.csv'), 'utf8'));
   const withoutData = await errorOf('evidence', 'verify', at('plain.zip'), ...withNetwork(), '--save-data', at('none.csv'));
   expect(withoutData.code).toBe('EVIDENCE_WITHOUT_DATA');

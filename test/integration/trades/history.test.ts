@@ -10,7 +10,7 @@ import type { RequestOf } from '../../../core/operations/table.ts';
 import { historyHandlers } from '../../../core/services/member/history/activity/handlers.ts';
 import { peopleHandlers } from '../../../core/services/member/history/people/handlers.ts';
 import { freshnessOf } from '../../../core/services/member/membership/network/status.ts';
-import type { Handlers, Member } from '../../../core/services/member/work/member.ts';
+import type { Handlers, MemberContext } from '../../../core/services/member/work/member.ts';
 import { recordReader } from '../../../core/sharing/documents.ts';
 import { type MarketChain, startMarketChain } from '../../kit/ledger/market-chain.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
@@ -32,7 +32,7 @@ beforeAll(async () => {
   [owner, buyer, other, stranger] = chain.members as [Hex, Hex, Hex, Hex];
   index = new ChainIndex(chain.provider, { network: chain.network() }, folder);
   const documents = new MemoryDocuments();
-  const participant = {
+  const openHome = {
     index,
     trade: indexedMarkets(index),
     network: { ...chain.network(), name: 'Test' },
@@ -41,15 +41,15 @@ beforeAll(async () => {
     documents,
     ...recordReader(documents, (error) => expect.fail(error.code)),
   };
-  const member = { participant, changed: () => undefined } as unknown as Member;
+  const member = { openHome, changed: () => undefined } as unknown as MemberContext;
   handlers = { ...historyHandlers(member), ...peopleHandlers(member) };
-  for (const place of [0, 1, 2, 3]) await chain.enrol(place);
+  for (const index of [0, 1, 2, 3]) await chain.enrol(index);
   const market = chain.markets[0] as Hex;
-  for (const [salt, place] of [1, 1, 2].entries()) {
+  for (const [salt, index] of [1, 1, 2].entries()) {
     const datasetId = await chain.record(0, salt);
-    const offerId = await chain.offer(0, market, await chain.publish(place, salt), datasetId);
-    await chain.buy(chain.members[place] as Hex, market, offerId);
-    await chain.call(chain.members[place] as Hex, market, 'confirm', [offerId]);
+    const offerId = await chain.offer(0, market, await chain.publish(index, salt), datasetId);
+    await chain.buy(chain.members[index] as Hex, market, offerId);
+    await chain.call(chain.members[index] as Hex, market, 'confirm', [offerId]);
     sales.push({ offerId: String(offerId), datasetId });
   }
   await chain.publish(3, 9);

@@ -6,10 +6,10 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import { restoreMemberHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { openSelling, type Selling } from '../../../core/services/member/selling/listings/listings.ts';
 import type { ListingDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
 import type { Notice } from '../../../core/services/member/work/member.ts';
@@ -52,9 +52,9 @@ function linesOf(name: string): string[] {
   return lines.map((line) => line.slice(line.indexOf(',') + 1));
 }
 
-async function open(participant: Participant): Promise<MemberProgram> {
+async function open(openHome: OpenHome): Promise<MemberProgram> {
   const notify = (event: string, value: unknown) => void (event === 'notice' && notices.push(english((value as Notice).body)));
-  const program = await openProgram(participant, { notify, log: () => undefined, translate: english });
+  const program = await openProgram(openHome, { notify, log: () => undefined, translate: english });
   wakeOnBlocks(program.member, (error) => void faults.push(error));
   return program;
 }
@@ -123,17 +123,17 @@ async function buyOneAndStop(into: string): Promise<void> {
 
 /** Replaces the buyer by a new home. Its background work has not begun, as in a single command. */
 async function restoreFromPhrase(name: string): Promise<void> {
-  const { phrase } = buyer.member.participant;
+  const { phrase } = buyer.member.openHome;
   await buyer.close();
-  const { participant } = await createParticipant({
+  const { openHome } = await createMemberHome({
     home: join(net.folder, name),
     lock: net.lock,
     artifactFolder: join(net.folder, 'network', 'artifacts'),
     networkFile: readFileSync(join(net.folder, 'network', 'network.json'), 'utf8'),
     phrase,
   });
-  await restoreParticipant(participant);
-  buyer = await open(participant);
+  await restoreMemberHome(openHome);
+  buyer = await open(openHome);
 }
 
 beforeAll(async () => {

@@ -8,8 +8,8 @@ import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { storedListings } from '../../../core/services/member/home/listing-records.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { readListing } from '../../../core/services/member/market/catalogue/read-listings.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
@@ -19,7 +19,7 @@ import { sales } from '../../../core/services/member/selling/offers/offers.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { columnsHash, deliveryIn, deliveryOf } from '../../../core/sharing/listings/delivery.ts';
-import { orderWords } from '../../../core/sharing/listings/order.ts';
+import { buildOrderRequirement } from '../../../core/sharing/listings/order.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
 import { statedIn } from '../../../core/sharing/trade/terms-of-use.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -34,19 +34,19 @@ const notices: string[] = [];
 let net: TradeNetwork;
 let owner: MemberProgram;
 let buyer: MemberProgram;
-let eve: Participant;
-let mallory: Participant;
+let eve: OpenHome;
+let mallory: OpenHome;
 let files = 0;
 
-const programOf = (participant: Participant) =>
-  openProgram(participant, {
+const programOf = (openHome: OpenHome) =>
+  openProgram(openHome, {
     notify: (event, value) => void (event === 'notice' && notices.push(english((value as { title: never }).title))),
     log: (line) => faults.push(line),
     translate: english,
   });
-const addressOf = (person: Participant) => person.keysOf(0).account.address;
-const offersTo = async (person: Participant) => (await person.index.offers({ buyers: [addressOf(person)] })).items.reverse();
-const statesOf = async (person: Participant) => (await offersTo(person)).map(({ state }) => state);
+const addressOf = (person: OpenHome) => person.keysOf(0).account.address;
+const offersTo = async (person: OpenHome) => (await person.index.offers({ buyers: [addressOf(person)] })).items.reverse();
+const statesOf = async (person: OpenHome) => (await offersTo(person)).map(({ state }) => state);
 const plain = { keywords: [], price: String(COIN), checkOnDelivery: true };
 
 async function imported(): Promise<Hex> {
@@ -54,7 +54,7 @@ async function imported(): Promise<Hex> {
   return (await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 })).datasetId as Hex;
 }
 
-async function ask(person: Participant, words: Requirement, price = COIN): Promise<Hex> {
+async function ask(person: OpenHome, words: Requirement, price = COIN): Promise<Hex> {
   const deadline = Number(await person.trade.timeSeconds()) + 86_400;
   const { requestId } = await saveRequestDraft(
     person,
@@ -88,7 +88,7 @@ test('sells a listed dataset, and makes no offer for a wrong price, other condit
   expect(await codeOf(buyer.call('listing.get', { listing: priced.listingId }))).toBe('LISTING_NEEDS_LINK');
   expect(await buyer.call('listing.preview', { listing: priced.link })).toMatchObject({ level: 'chart', rows: 41 });
 
-  const words = orderWords(await readListing(mallory, priced.link), addressOf(mallory));
+  const words = buildOrderRequirement(await readListing(mallory, priced.link), addressOf(mallory));
   await ask(mallory, words, 2n * COIN);
   const probe = { asks: 'temperature', kind: 'number' as const, unit: '', claims: [{ fact: 'meanUp', atMost: '23' }] };
   await ask(mallory, { ...words, slots: [probe] });
@@ -131,7 +131,7 @@ test('waits for approval and for room below the limit, keeps the terms asked for
   const datasetId = await imported();
   const terms = await owner.call('terms.attach', { datasetId, text: 'The first terms.' });
   const { listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'approved' }, asCommand)).priced;
-  await ask(eve, orderWords(await readListing(eve, listingId), addressOf(eve)));
+  await ask(eve, buildOrderRequirement(await readListing(eve, listingId), addressOf(eve)));
   await vi.waitFor(() => expect(notices).toContain('A buyer waits for your approval'), patience);
   await owner.call('terms.attach', { datasetId, text: 'The second terms.' });
   await owner.call('listing.add', { ...plain, datasetId, admits: 'approved', price: '0' }, asCommand);
@@ -151,8 +151,8 @@ test('waits for approval and for room below the limit, keeps the terms asked for
 
 test('offers one period to a buyer who has never paid, all to one who has, moves offers to a newer request, and makes room', async () => {
   await owner.close();
-  const participant = await net.reopen('owner');
-  owner = await programOf(participant);
+  const openHome = await net.reopen('owner');
+  owner = await programOf(openHome);
   const periods = [await imported(), await imported(), await imported()];
   const selling = openSelling(owner.member, (error) => faults.push(isAppError(error) ? error.code : String(error)));
   const cadence = { periodSeconds: 3600, zone: null, every: null };
@@ -188,10 +188,10 @@ test('offers one period to a buyer who has never paid, all to one who has, moves
   selling.begin();
   // The title in a request does not choose the column.
   const slots = conditions.slots.map((slot) => ({ ...slot, asks: 'another column' }));
-  const subscribe = (person: Participant, first: number) =>
-    ask(person, { ...orderWords(own, addressOf(person), { id: listingId, first, last: 9 }), slots });
-  const deliveries = async (person: Participant) => {
-    await participant.index.catchUp();
+  const subscribe = (person: OpenHome, first: number) =>
+    ask(person, { ...buildOrderRequirement(own, addressOf(person), { id: listingId, first, last: 9 }), slots });
+  const deliveries = async (person: OpenHome) => {
+    await openHome.index.catchUp();
     return (await offersTo(person))
       .flatMap(({ words, state }) => (deliveryIn(words) ? `${deliveryIn(words)?.period} ${state}` : []))
       .sort();
@@ -212,20 +212,20 @@ test('offers one period to a buyer who has never paid, all to one who has, moves
   expect((await deliveries(net.buyer)).map((line) => line.slice(2)).sort()).toEqual(['open', 'open', 'unsold']);
   await selling.end(listingId);
   await vi.waitFor(async () => expect(await selling.locked()).toBe(0n), patience);
-  await vi.waitFor(async () => expect((await sales(participant)).filter(({ listed }) => listed?.delivery)).toEqual([]), patience);
+  await vi.waitFor(async () => expect((await sales(openHome)).filter(({ listed }) => listed?.delivery)).toEqual([]), patience);
   await selling.close();
 }, 600_000);
 
 test('restores the listings and their links from the recovery phrase, and adopts the versions of another home', async () => {
-  const { participant } = owner.member;
+  const { openHome } = owner.member;
   const folder = join(net.folder, 'network');
   const config = { home: join(net.folder, 'restored'), lock: net.lock };
   const networkFile = readFileSync(networkFolders(folder, { groups: [], proxies: 4 }).networkFile, 'utf8');
-  await (await createParticipant({ ...config, networkFile, phrase: participant.phrase })).participant.close();
-  const restored = (await restoreHome(config)).participant;
-  const listingsOf = async (home: Participant) => (await storedListings(home)).map((kept) => [knownListing(home, kept), kept.versions]);
+  await (await createMemberHome({ ...config, networkFile, phrase: openHome.phrase })).openHome.close();
+  const restored = (await restoreHome(config)).openHome;
+  const listingsOf = async (home: OpenHome) => (await storedListings(home)).map((kept) => [knownListing(home, kept), kept.versions]);
   expect(await listingsOf(restored)).toHaveLength(4);
-  expect(await listingsOf(restored)).toEqual(await listingsOf(participant));
+  expect(await listingsOf(restored)).toEqual(await listingsOf(openHome));
 
   // The first home now lacks a version, like a home from a backup.
   const second = await programOf(restored);
@@ -243,32 +243,32 @@ test('restores the listings and their links from the recovery phrase, and adopts
 test('the commands list, show, change and end a listing', async () => {
   const datasetId = await imported();
   await owner.close();
-  const types = async (...words: string[]) => {
-    const { code, output, errors } = await vouchsafe(['catalogue', ...words, '--home', join(net.folder, 'owner')], net.lock);
+  const cli = async (...args: string[]) => {
+    const { code, output, errors } = await vouchsafe(['catalogue', ...args, '--home', join(net.folder, 'owner')], net.lock);
     expect(code, errors).toBe(0);
-    return words.includes('--json') ? JSON.parse(output) : output;
+    return args.includes('--json') ? JSON.parse(output) : output;
   };
-  const { link, listingId } = await types('add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
-  expect(await types('add', datasetId, '--price', '6', '--json')).toMatchObject({ link, version: 2, admits: 'link', preview: 'chart' });
-  expect(await types('show', link)).toContain('Price: 6 coins');
-  expect(await types('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
-  expect(await types('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
-  expect(await types('deposits', '--limit', '3', '--json')).toEqual({
+  const { link, listingId } = await cli('add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
+  expect(await cli('add', datasetId, '--price', '6', '--json')).toMatchObject({ link, version: 2, admits: 'link', preview: 'chart' });
+  expect(await cli('show', link)).toContain('Price: 6 coins');
+  expect(await cli('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
+  expect(await cli('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
+  expect(await cli('deposits', '--limit', '3', '--json')).toEqual({
     limit: String(3n * COIN),
     locked: '0',
     limitCoins: '3',
     lockedCoins: '0',
   });
-  expect(await types('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
+  expect(await cli('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
 
   const path = join(net.folder, 'private.csv');
   writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,1,7\n2026-01-01T00:01Z,2,8\n');
-  const typed = (...words: string[]) => vouchsafe([...words, '--home', join(net.folder, 'owner'), '--json'], net.lock);
+  const typed = (...args: string[]) => vouchsafe([...args, '--home', join(net.folder, 'owner'), '--json'], net.lock);
   const partly: string = JSON.parse((await typed('dataset', 'import', path, '--columns', 'time', 'heat')).output).datasetId;
   expect((await typed('catalogue', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
-  await types('remove', partly);
+  await cli('remove', partly);
   const without = await typed('catalogue', 'add', partly, '--price', '1', '--no-original');
   expect([without.code, without.errors.includes('original file')]).toEqual([0, false]);
-  expect(await types('remove', partly, '--json')).toMatchObject({ listingId: JSON.parse(without.output).listingId, removed: true });
+  expect(await cli('remove', partly, '--json')).toMatchObject({ listingId: JSON.parse(without.output).listingId, removed: true });
   owner = await programOf(await net.reopen('owner'));
 }, 600_000);

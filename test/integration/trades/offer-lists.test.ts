@@ -11,34 +11,34 @@ import type { RequestOf } from '../../../core/operations/table.ts';
 import * as sellers from '../../../core/services/member/history/trades/large-sellers.ts';
 import { listOffers } from '../../../core/services/member/history/trades/offer-list.ts';
 import { listEarnings, listPayments } from '../../../core/services/member/history/trades/payments.ts';
-import type { Member } from '../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../core/services/member/work/member.ts';
 import { DAY, type MarketChain, startMarketChain } from '../../kit/ledger/market-chain.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-offer-lists-'));
 let chain: MarketChain;
 let index: ChainIndex;
-let [owner, buyer] = [] as unknown as [Member, Member];
+let [owner, buyer] = [] as unknown as [MemberContext, MemberContext];
 let salt = 0;
 /** The offers, oldest first. The price of each is 1005 wei plus its place in this list. */
 const ids: string[] = [];
 const months: string[] = [];
 
 /** A member without records, as after a restore from the recovery phrase. */
-function memberAt(place: number): Member {
+function memberAt(position: number): MemberContext {
   const noRecords: never[] = [];
-  const participant = {
+  const openHome = {
     index,
     trade: indexedMarkets(index),
     network: chain.network(),
-    pseudonyms: [{ index: 0, address: chain.members[place] }],
+    pseudonyms: [{ index: 0, address: chain.members[position] }],
     documents: new MemoryDocuments(),
     record: async () => undefined,
     records: async () => noRecords,
     home: folder,
     receivedFolder: (offerId: string) => join(folder, offerId),
   };
-  return { participant, agenda: { view: () => undefined } } as unknown as Member;
+  return { openHome, agenda: { view: () => undefined } } as unknown as MemberContext;
 }
 
 async function trade(until: 'open' | 'sold' | 'paid', days = 200): Promise<string> {
@@ -57,8 +57,8 @@ async function wait(days: number): Promise<void> {
   await chain.provider.send('evm_mine', []);
 }
 
-const list = (member: Member, asked: RequestOf<'offer.list'>) => index.reading(() => listOffers(member, asked, { isCommand: true }));
-const placesIn = async (member: Member, asked: RequestOf<'offer.list'>) =>
+const list = (member: MemberContext, asked: RequestOf<'offer.list'>) => index.reading(() => listOffers(member, asked, { isCommand: true }));
+const placesIn = async (member: MemberContext, asked: RequestOf<'offer.list'>) =>
   (await list(member, asked)).items.map(({ offerId }) => ids.indexOf(offerId));
 
 beforeAll(async () => {
@@ -66,7 +66,7 @@ beforeAll(async () => {
   index = new ChainIndex(chain.provider, { network: chain.network() }, folder);
   owner = memberAt(0);
   buyer = memberAt(1);
-  for (const place of [0, 1]) await chain.enrol(place);
+  for (const index of [0, 1]) await chain.enrol(index);
   for (const days of [40, 40, 1]) {
     await trade('paid');
     await trade('open', 1).then((offerId) => chain.call(chain.members[0] as Hex, chain.markets[0] as Hex, 'takeBack', [offerId]));
@@ -76,7 +76,7 @@ beforeAll(async () => {
   await wait(2);
   await trade('open');
   await trade('sold');
-  for (const place of [0, 2]) mkdirSync(join(folder, ids[place] as string));
+  for (const index of [0, 2]) mkdirSync(join(folder, ids[index] as string));
 });
 
 afterAll(async () => {
@@ -126,7 +126,7 @@ test('gives a large seller the same lists and sums from the index', async () => 
     { search: ids[2] },
   ] as const;
   const pages = [{}, { limit: 0 }, { offset: 1, limit: 1 }, { offset: 4, limit: 3 }];
-  const everything = (member: Member) =>
+  const everything = (member: MemberContext) =>
     index.reading(() =>
       Promise.all([
         ...filters.flatMap((filter) => pages.map((page) => list(member, { ...filter, ...page }))),
@@ -143,7 +143,7 @@ test('gives a large seller the same lists and sums from the index', async () => 
 
 test('reads only the changed offer after a new block', async () => {
   await list(owner, {});
-  const { trade: markets } = owner.participant;
+  const { trade: markets } = owner.openHome;
   const whole = vi.spyOn(index, 'offers');
   const single = vi.spyOn(markets, 'offer');
   await chain.publish(1, 100);

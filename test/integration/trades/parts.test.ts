@@ -18,7 +18,7 @@ import { requireDataset } from '../../../core/services/member/data/datasets/data
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { overlapFinder } from '../../../core/services/member/data/datasets/overlaps.ts';
 import { overlapAcceptedDocument } from '../../../core/services/member/home/obsolete-documents.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { tradeTools } from '../../../core/services/member/home/trade-tools.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
@@ -43,7 +43,7 @@ const MARK_NUMBER = '86421';
 
 let net: TradeNetwork;
 let program: MemberProgram;
-let owner: Participant;
+let owner: OpenHome;
 const call: Call = (name, request) => program.call(name, request, { isCommand: true });
 const codeOf = (work: Promise<unknown>) =>
   work.then(
@@ -305,7 +305,7 @@ describe('exclusivity', () => {
 
 describe("a delegate's copy", () => {
   let delegate: MemberProgram;
-  let holder: Participant;
+  let holder: OpenHome;
   const reconcile = async (...starting: Hex[]) => noteCopies(owner, await reportCopies(holder), starting);
 
   beforeAll(async () => {

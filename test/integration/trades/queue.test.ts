@@ -28,12 +28,12 @@ async function cancel({ call }: MemberProgram, kind: string) {
 }
 
 /** Holds a job just before it enters the outbox, and lets it go on once a cancellation has begun to stop it. */
-function holdBeforeSigning({ member: { participant } }: MemberProgram): Promise<void> {
+function holdBeforeSigning({ member: { openHome } }: MemberProgram): Promise<void> {
   const reached = Promise.withResolvers<void>();
-  vi.spyOn(participant, 'checkKeys').mockImplementationOnce(async (watch, market) => {
+  vi.spyOn(openHome, 'checkKeys').mockImplementationOnce(async (watch, market) => {
     reached.resolve();
     await once(watch?.signal as AbortSignal, 'abort');
-    return participant.checkKeys({}, market);
+    return openHome.checkKeys({}, market);
   });
   return reached.promise;
 }

@@ -8,7 +8,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { createAuthorityHome, hasJoined } from '../../../core/services/authority/home.ts';
 import { ruleOnRates } from '../../../core/services/authority/network-file-policy.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
@@ -34,11 +34,11 @@ const march = { from: '2026-03-01', value: '2.5' };
 const april = { from: '2026-04-01', value: '3' };
 
 const start = async (home: string) => void running.push(await startService(home, lock, () => undefined));
-const command = async (home: string, words: string) => (await vouchsafe([...words.split(' '), '--home', home], lock)).output;
+const command = async (home: string, command: string) => (await vouchsafe([...command.split(' '), '--home', home], lock)).output;
 
 async function ratesOfMember() {
-  const participant = await openParticipant(member);
-  await participant.renewNetwork(true).finally(() => participant.close());
+  const openHome = await unlockMemberHome(member);
+  await openHome.renewNetwork(true).finally(() => openHome.close());
   return (await networkIn(member.home)).network.rates?.history;
 }
 
@@ -56,7 +56,7 @@ beforeAll(async () => {
   await createNetwork({ ...shape, home: alder, lock, name: 'Alder', chainId: 7332, threshold: 2, firstPort: 0 });
   const { validators, pkg, proxies, networkFile } = networkFolders(alder, shape);
   for (const home of [...validators.flat(), pkg, ...proxies]) await start(home);
-  await (await createParticipant({ ...member, networkFile: readFileSync(networkFile, 'utf8') })).participant.close();
+  await (await createMemberHome({ ...member, networkFile: readFileSync(networkFile, 'utf8') })).openHome.close();
 }, 600_000);
 
 afterAll(async () => {

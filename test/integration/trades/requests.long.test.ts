@@ -11,8 +11,8 @@ import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { Notices } from '../../../core/services/member/program/trade-notices.ts';
 import { Matcher } from '../../../core/services/member/selling/offers/matcher.ts';
@@ -30,8 +30,7 @@ const atMost = (title: string, bound: string): Requirement => ({
   slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: bound }] }],
   keywords: [],
 });
-const programOf = (participant: Participant) =>
-  openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
+const programOf = (openHome: OpenHome) => openProgram(openHome, { notify: () => undefined, log: () => undefined, translate: english });
 
 let net: TradeNetwork;
 let owner: MemberProgram;
@@ -60,7 +59,7 @@ async function noticesOf({ member }: MemberProgram): Promise<() => Promise<strin
   const notified: Notice[] = [];
   const notices = new Notices((notice) => notified.push(notice));
   const poll = async () => {
-    await member.participant.index.catchUp();
+    await member.openHome.index.catchUp();
     await notices.poll(member);
     return notified.splice(0).map(({ title }) => english(title));
   };
@@ -68,9 +67,9 @@ async function noticesOf({ member }: MemberProgram): Promise<() => Promise<strin
   return poll;
 }
 
-async function types(name: string, line: string, status = 0) {
-  const words = [...line.split(' '), '--json', '--home', join(net.folder, name)];
-  const { code, output, errors } = await vouchsafe(words, { passphrase: net.lock.passphrase });
+async function cli(name: string, line: string, status = 0) {
+  const args = [...line.split(' '), '--json', '--home', join(net.folder, name)];
+  const { code, output, errors } = await vouchsafe(args, { passphrase: net.lock.passphrase });
   expect(code, `${line}: ${errors}`).toBe(status);
   return JSON.parse(output);
 }
@@ -122,7 +121,7 @@ test('ranks open requests by fit and deadline, and searches and filters all page
 
 test('does not match again while nothing changes', async () => {
   await fitsOf(owner);
-  const matches = vi.spyOn(Matcher.of(owner.member.participant), 'matches');
+  const matches = vi.spyOn(Matcher.of(owner.member.openHome), 'matches');
   await pass(1);
   await fitsOf(owner);
   expect(matches).not.toHaveBeenCalled();
@@ -166,7 +165,7 @@ test('shows requests offline, from the index or else from the copies of a releas
   onTestFinished(() => void broken.close());
   const seenOffline = async () => {
     const program = await programOf(
-      await openParticipant({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }),
+      await unlockMemberHome({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }),
     );
     try {
       expect(await program.call('requirement.get', { requestId })).toMatchObject({ words: { title: 'Mild' } });
@@ -181,7 +180,7 @@ test('shows requests offline, from the index or else from the copies of a releas
 });
 
 test('`requirement open` reports a forged description in place of its request, and stores no copies', async () => {
-  expect(await types('owner', 'requirement open', 1)).toMatchObject([
+  expect(await cli('owner', 'requirement open', 1)).toMatchObject([
     { requestId: ids.warm, price: '1' },
     { requestId: ids.mild },
     { requestId: ids.forged, error: { code: 'REQUIREMENT_CONTRADICTS_CHAIN' } },
@@ -191,28 +190,28 @@ test('`requirement open` reports a forged description in place of its request, a
 
 test("has a command for each step of an owner's screens", async () => {
   const match = { datasetId: ids.cool, name: 'cool', verdict: 'meets', ready: true, columns: [2] };
-  expect((await types('owner', 'requirement open --can-meet'))[0]).toMatchObject({ requestId: ids.mild, match });
-  expect(await types('owner', `requirement matches ${ids.mild}`)).toMatchObject([match, { verdict: 'fails' }]);
-  expect(await types('owner', `requirement wanted ${ids.cool}`)).toEqual([{ datasetId: ids.cool, requests: 1 }]);
-  expect(await types('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'cool', listed: false, terms: null });
-  const { terms } = await types('owner', `terms set ${ids.cool} --licence CC0-1.0`);
-  expect(await types('owner', `catalogue add ${ids.cool} --title Boiler`)).toMatchObject({ title: 'Boiler', rows: 20, terms });
-  expect(await types('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'Boiler', listed: true });
+  expect((await cli('owner', 'requirement open --can-meet'))[0]).toMatchObject({ requestId: ids.mild, match });
+  expect(await cli('owner', `requirement matches ${ids.mild}`)).toMatchObject([match, { verdict: 'fails' }]);
+  expect(await cli('owner', `requirement wanted ${ids.cool}`)).toEqual([{ datasetId: ids.cool, requests: 1 }]);
+  expect(await cli('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'cool', listed: false, terms: null });
+  const { terms } = await cli('owner', `terms set ${ids.cool} --licence CC0-1.0`);
+  expect(await cli('owner', `catalogue add ${ids.cool} --title Boiler`)).toMatchObject({ title: 'Boiler', rows: 20, terms });
+  expect(await cli('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'Boiler', listed: true });
   expect(await buyer.call('catalogue.list', { search: 'boiler state' })).toMatchObject({ items: [{ datasetId: ids.cool }], total: 1 });
   expect(await buyer.call('catalogue.list', { datasetId: ids.hot })).toEqual({ items: [], total: 0 });
 });
 
 test("has a command for each step of a buyer's screens", async () => {
   await buyer.close();
-  const refusal = async (line: string) => (await types('buyer', line, 1)).error.code;
-  const [{ owner: address }] = await types('buyer', 'catalogue list');
-  expect(await types('buyer', `catalogue sales ${address}`)).toEqual({ owner: address, paid: 1, buyers: 1, atFault: 0 });
-  expect(await types('buyer', 'requirement past warm')).toMatchObject([{ requestId: ids.warm, price: '1', paid: 1 }]);
-  expect(await types('buyer', 'requirement prices --column temperature --between 0 5')).toMatchObject({ sales: 1, median: '1' });
-  expect(await types('buyer', 'requirement check --column level --between 0 5')).toMatchObject({ possible: true });
-  expect(await types('buyer', 'requirement check --column level --between 5 0', 1)).toMatchObject({ possible: false });
+  const refusal = async (line: string) => (await cli('buyer', line, 1)).error.code;
+  const [{ owner: address }] = await cli('buyer', 'catalogue list');
+  expect(await cli('buyer', `catalogue sales ${address}`)).toEqual({ owner: address, paid: 1, buyers: 1, atFault: 0 });
+  expect(await cli('buyer', 'requirement past warm')).toMatchObject([{ requestId: ids.warm, price: '1', paid: 1 }]);
+  expect(await cli('buyer', 'requirement prices --column temperature --between 0 5')).toMatchObject({ sales: 1, median: '1' });
+  expect(await cli('buyer', 'requirement check --column level --between 0 5')).toMatchObject({ possible: true });
+  expect(await cli('buyer', 'requirement check --column level --between 5 0', 1)).toMatchObject({ possible: false });
   const samples = ['cool.csv', 'hot.csv'].map((name) => join(net.folder, name)).join(' ');
-  expect(await types('buyer', `requirement check --column temperature --between 0 50 --sample ${samples}`, 1)).toMatchObject({
+  expect(await cli('buyer', `requirement check --column temperature --between 0 50 --sample ${samples}`, 1)).toMatchObject({
     samples: [{ holds: true }, { holds: false }],
   });
   const publish = 'requirement publish --column level --between 0 5 --price 1';
@@ -220,9 +219,9 @@ test("has a command for each step of a buyer's screens", async () => {
   expect(await refusal(`${publish} --pseudonym 7`)).toBe('ARGUMENT_INVALID');
   expect(await refusal(`requirement discard ${ids.mild}`)).toBe('REQUIREMENT_NOT_A_DRAFT');
   expect(await refusal(`requirement close ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
-  expect(await types('buyer', `requirement discard ${ids.draft}`)).toEqual({ requestId: ids.draft, discarded: true });
+  expect(await cli('buyer', `requirement discard ${ids.draft}`)).toEqual({ requestId: ids.draft, discarded: true });
   expect(await refusal(`requirement continue ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
-  expect(await types('buyer', `requirement close ${ids.mild}`)).toEqual({ requestId: ids.mild, closed: true });
+  expect(await cli('buyer', `requirement close ${ids.mild}`)).toEqual({ requestId: ids.mild, closed: true });
   await net.wait(2);
-  expect(await types('buyer', `requirement show ${ids.mild}`)).toMatchObject({ state: 'closed', mine: true, offers: 0, deposit: '0.1' });
+  expect(await cli('buyer', `requirement show ${ids.mild}`)).toMatchObject({ state: 'closed', mine: true, offers: 0, deposit: '0.1' });
 });

@@ -46,7 +46,7 @@ import { collectFacts } from '../../../core/services/member/history/protection/f
 import { describeProtection } from '../../../core/services/member/history/protection/view.ts';
 import { requireOfferView } from '../../../core/services/member/history/trades/offer-views.ts';
 import { exportPurchases } from '../../../core/services/member/history/trades/request-export.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { readCatalogue, unlistDataset } from '../../../core/services/member/market/catalogue/entries.ts';
 import { previewHandlers } from '../../../core/services/member/market/previews/handlers.ts';
 import { ownPreview } from '../../../core/services/member/market/previews/previews.ts';
@@ -54,7 +54,7 @@ import { ownPreviewView } from '../../../core/services/member/market/previews/vi
 import { feeHandlers } from '../../../core/services/member/membership/fees/handlers.ts';
 import { advanceSale, draftSale, requireSale, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import { planPreview } from '../../../core/services/member/selling/offers/preview-plan.ts';
-import type { Member } from '../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
 import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
 import { saleDocument } from '../../../core/sharing/trade/offer-workflow.ts';
@@ -96,8 +96,8 @@ const warm: Requirement = {
 const all = { buy: true, confirm: true };
 
 let net: TradeNetwork;
-let owner: Participant;
-let buyer: Participant;
+let owner: OpenHome;
+let buyer: OpenHome;
 let datasetId: Hex;
 let provider: ChainProvider;
 const events: string[] = [];
@@ -133,8 +133,8 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
 }
 
 /** Returns how a trade was protected: its records, the states of its last three steps, and all its sentences. */
-async function protectionOf(participant: Participant, offerId: bigint) {
-  const member = { participant, agenda: { view: () => undefined } } as unknown as Member;
+async function protectionOf(openHome: OpenHome, offerId: bigint) {
+  const member = { openHome, agenda: { view: () => undefined } } as unknown as MemberContext;
   const facts = await collectFacts(member, { version: 2, offer: await requireOfferView(member, String(offerId), {}, {}) });
   const { steps, limits } = protectionView.parse(describeProtection(facts));
   const text = [...steps.map(({ summary }) => summary), ...limits].map(english).join(' ');
@@ -143,7 +143,7 @@ async function protectionOf(participant: Participant, offerId: bigint) {
 
 /** Returns how much the owner's and the buyer's balances in the market grow during `work`. */
 async function gains(work: () => Promise<unknown>): Promise<{ owner: bigint; buyer: bigint }> {
-  const held = async (person: Participant) => person.trade.balanceOf(person.keysOf(0).account.address);
+  const held = async (person: OpenHome) => person.trade.balanceOf(person.keysOf(0).account.address);
   const before = { owner: await held(owner), buyer: await held(buyer) };
   await work();
   return { owner: (await held(owner)) - before.owner, buyer: (await held(buyer)) - before.buyer };
@@ -353,7 +353,9 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('sold');
     await net.start(net.services.pkg);
     // Simulates an owner who submits the same offer again just before the sale, this time with a false description.
-    const falseWords = vi.spyOn(buyer.trade, 'offerWords').mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
+    const falseWords = vi
+      .spyOn(buyer.trade, 'publishedOffer')
+      .mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
     expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
     falseWords.mockRestore();
     const [, secondProxy = ''] = net.services.proxies;
@@ -399,7 +401,7 @@ describe('a sale', () => {
   test('returns the deposit if the offer is taken back or expires, and the owner can offer again', async () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
-    const member = { participant: owner, agenda: { view: () => undefined } } as unknown as Member;
+    const member = { openHome: owner, agenda: { view: () => undefined } } as unknown as MemberContext;
     const isTakenBack = async () => (await requireOfferView(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
     expect(await isTakenBack()).toBe(true);
@@ -416,7 +418,7 @@ describe('a sale', () => {
   });
 
   test('has an estimate of the fee for its request', async () => {
-    const { publishing } = await feeHandlers({ participant: buyer } as Member)['fees.get']({ estimate: true }, {} as never);
+    const { publishing } = await feeHandlers({ openHome: buyer } as MemberContext)['fees.get']({ estimate: true }, {} as never);
     expect(publishing).toMatch(/^[1-9]\d*$/);
   });
 
@@ -607,7 +609,7 @@ describe('terms of use', () => {
 
   test('are set by the owner, accepted by the buyer and saved next to the exported data, all on the command line', async () => {
     const at = (name: string) => join(net.folder, name);
-    const run = (name: string, ...words: string[]) => vouchsafe([...words, '--home', at(name)], net.lock);
+    const run = (name: string, ...args: string[]) => vouchsafe([...args, '--home', at(name)], net.lock);
     const text = 'For your company only.\nDo not pass it on.';
     writeFileSync(at('terms.txt'), `\ufeff${text.replace('\n', '\r\n')}\r\n`);
     await owner.close();
@@ -656,7 +658,7 @@ test('the evidence of a trade on an external chain states no outcome, and lists 
 
 test('a buyer reads units and rounding before paying, learns what the offer concealed, and exports as requested', async () => {
   const at = (name: string) => join(net.folder, name);
-  const run = async (...words: string[]) => (await vouchsafe([...words, '--home', at('buyer')], net.lock)).output;
+  const run = async (...args: string[]) => (await vouchsafe([...args, '--home', at('buyer')], net.lock)).output;
   writeFileSync(
     at('hall.csv'),
     'Temp [°F],Meter (kWh)\n71.3,0.000001\n68.0,400000.000004\n70.1,200000.5\n69.2,300000.25\n-1.8e17,100000\n',
@@ -668,7 +670,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   const requestId = await asked({ everyReading: false, requirement });
   const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
   await advanceSale(owner, offerId);
-  expect(statedIn((await buyer.trade.offerWords(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
+  expect(statedIn((await buyer.trade.publishedOffer(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
 
   await takeBack(owner, offerId);
   const tables = await owner.tables;
@@ -701,7 +703,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
 describe('a preview', () => {
   const silent = { buy: true, confirm: false };
   const seen = async (offerId: bigint, person = buyer) =>
-    previewHandlers({ participant: person } as Member)['offer.preview']({ offerId: String(offerId) }, {} as never);
+    previewHandlers({ openHome: person } as MemberContext)['offer.preview']({ offerId: String(offerId) }, {} as never);
   const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
 
   /** Offers the dataset for a new request, with `claim` in the offer's description and `shown` at the storage nodes. */
@@ -860,7 +862,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   const requestId = await asked({ everyReading: false, requirement: { version: 2, slots, keywords: [] } });
   const inProcess = () =>
     exportPurchases(
-      { participant: buyer, agenda: { view: () => undefined } } as unknown as Member,
+      { openHome: buyer, agenda: { view: () => undefined } } as unknown as MemberContext,
       { requestId, path: at('some.csv'), format: 'csv' },
       { signal: new AbortController().signal, onProgress: () => undefined },
     );
@@ -872,11 +874,11 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
     ['T (°C)', 3, 4],
     ['T (°C)', 5, 6],
   ];
-  for (const [place, [title, one, two]] of columns.entries()) {
-    writeFileSync(at(`room-${place}.csv`), `${title},door\n${one},open\n${two},open\n`);
-    const room = (await importTable(owner, at(`room-${place}.csv`), { pseudonymIndex: 0, units: new Map() })).datasetId;
+  for (const [index, [title, one, two]] of columns.entries()) {
+    writeFileSync(at(`room-${index}.csv`), `${title},door\n${one},open\n${two},open\n`);
+    const room = (await importTable(owner, at(`room-${index}.csv`), { pseudonymIndex: 0, units: new Map() })).datasetId;
     await advanceTable(owner, room);
-    if (place === 1) await attachTerms(owner, room, 'Keep it.\nPurchase 1: free');
+    if (index === 1) await attachTerms(owner, room, 'Keep it.\nPurchase 1: free');
     const { offerId } = await draftSale(owner, requestId, room, { columns: [0] });
     await advanceSale(owner, offerId);
     offerIds.push(BigInt(offerId));

@@ -89,14 +89,14 @@ export async function vouchsafe(args: readonly string[], run: Run = {}): Promise
     ['3', openSecret(join(folder, 'passphrase'), run.passphrase)],
     ['4', openSecret(join(folder, 'phrase'), run.phrase)],
   ]);
-  const words = [...args, ...secretOptions(run)].map((word, index, all) =>
+  const commandArgs = [...args, ...secretOptions(run)].map((word, index, all) =>
     all[index - 1]?.endsWith('-fd') ? String(descriptors.get(word) ?? word) : word,
   );
   let output = '';
   let errors = '';
   const terminal: Terminal = { stdout: { write: (text) => (output += text) }, stderr: { write: (text) => (errors += text) }, exitCode: 0 };
   try {
-    await bundledCommandLine(run.checkout).runEmbedded(words, terminal);
+    await bundledCommandLine(run.checkout).runEmbedded(commandArgs, terminal);
   } finally {
     for (const descriptor of descriptors.values()) closeSync(descriptor);
     rmSync(folder, { recursive: true });

@@ -15,8 +15,8 @@ export function schemaOf(name: string, isList: boolean): z.ZodType {
  * Only a result or an entry with `error` may lack fields of its own.
  */
 export function requireDeclaredFields(args: readonly string[], output: string): void {
-  const words = args.filter((word) => word !== '--json');
-  const name = nameOf(words);
+  const commandArgs = args.filter((word) => word !== '--json');
+  const name = nameOf(commandArgs);
   if (name === undefined || !args.includes('--json') || !/^[[{]/.test(output)) return;
   const isList = output.startsWith('[');
   const schema = schemaOf(name, isList);
@@ -48,8 +48,8 @@ function faultsOf(entry: object, schema: z.ZodType): string[] {
 const program = commandLine();
 
 /** Returns the name of the command that the words choose in any spelling, or undefined if they choose none that prints JSON. */
-function nameOf(words: readonly string[], command = program): string | undefined {
-  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(words[0] ?? ''));
-  if (below !== undefined) return nameOf(words.slice(1), below);
+function nameOf(args: readonly string[], command = program): string | undefined {
+  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(args[0] ?? ''));
+  if (below !== undefined) return nameOf(args.slice(1), below);
   return Object.hasOwn(jsonFields, fullName(command)) ? fullName(command) : undefined;
 }

@@ -6,67 +6,67 @@ import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 import { type Run, vouchsafe } from './command-line.ts';
 
 /** Returns a function that runs a command with `--json`. The command must succeed. */
-export function typist(run: Run) {
-  return async (...words: string[]) => {
-    const { code, output, errors } = await vouchsafe([...words, '--json'], run);
-    expect(code, `${words.join(' ')}: ${errors}`).toBe(0);
+export function jsonCli(run: Run) {
+  return async (...args: string[]) => {
+    const { code, output, errors } = await vouchsafe([...args, '--json'], run);
+    expect(code, `${args.join(' ')}: ${errors}`).toBe(0);
     return JSON.parse(output);
   };
 }
 
 /** Returns a member, who types every command in `home`. */
 export function memberAt(home: string, run: Run) {
-  return { home, types: (...words: string[]) => typist(run)(...words, '--home', home) };
+  return { home, cli: (...args: string[]) => jsonCli(run)(...args, '--home', home) };
 }
 
-export type Member = ReturnType<typeof memberAt>;
+export type CliMember = ReturnType<typeof memberAt>;
 
 /** Admits a member with 20 coins, whose home lies beside the folder `network`. */
-export async function admit(network: string, operator: Run, name: string, program: Run): Promise<Member> {
+export async function admit(network: string, operator: Run, name: string, program: Run): Promise<CliMember> {
   const member = memberAt(join(dirname(network), name), program);
-  const { applicationId } = await member.types('join', '--network', join(network, 'network.json'), '--name', name);
+  const { applicationId } = await member.cli('join', '--network', join(network, 'network.json'), '--name', name);
   await makeOpeningCheap(member.home, program.passphrase ?? '');
-  await typist(operator)('pkg', 'approve', applicationId, '--network-home', network);
-  const { pseudonyms } = await member.types('identity', 'enrol', '--count', '1');
-  await typist(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
+  await jsonCli(operator)('pkg', 'approve', applicationId, '--network-home', network);
+  const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '1');
+  await jsonCli(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
   return member;
 }
 
 let imports = 0;
 
 /** Imports a new file. Its temperatures have a unit that the buyer must convert, and so many digits that they are rounded. */
-export async function draft({ home, types }: Member): Promise<{ datasetId: string; file: string }> {
+export async function draft({ home, cli }: CliMember): Promise<{ datasetId: string; file: string }> {
   const file = `${home}-${++imports}.csv`;
   const rows = Array.from({ length: 40 }, (_, row) => `2024-03-01T10:${10 + row}:00Z,${(60 + imports + row / 7).toFixed(12)}\n`);
   writeFileSync(file, `time,Temperature (°F)\n${rows.join('')}`);
-  return { datasetId: (await types('dataset', 'import', file)).datasetId, file };
+  return { datasetId: (await cli('dataset', 'import', file)).datasetId, file };
 }
 
 /** Records a draft with terms of use, and sells it through the catalogue and a request. The buyer must get the owner's file. */
 export async function sell(
-  owner: Member,
-  buyer: Member,
+  owner: CliMember,
+  buyer: CliMember,
   { datasetId, file }: Awaited<ReturnType<typeof draft>>,
   { asking = [], recording = [] }: { readonly asking?: string[]; readonly recording?: string[] } = {},
 ): Promise<void> {
   const request = ['--title', 'Kühlung', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '2'];
   const [{ requestId }] = await Promise.all([
-    buyer.types('requirement', 'publish', ...request, ...asking),
-    owner.types('dataset', 'publish', datasetId, ...recording),
+    buyer.cli('requirement', 'publish', ...request, ...asking),
+    owner.cli('dataset', 'publish', datasetId, ...recording),
   ]);
   writeFileSync(`${file}.terms`, 'For maintenance only.');
-  const { terms } = await owner.types('terms', 'set', datasetId, '--file', `${file}.terms`);
-  await owner.types('catalogue', 'add', datasetId, '--title', 'Cooling');
-  expect(await buyer.types('catalogue', 'list')).toContainEqual(expect.objectContaining({ datasetId, title: 'Cooling', terms }));
-  expect(await owner.types('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
+  const { terms } = await owner.cli('terms', 'set', datasetId, '--file', `${file}.terms`);
+  await owner.cli('catalogue', 'add', datasetId, '--title', 'Cooling');
+  expect(await buyer.cli('catalogue', 'list')).toContainEqual(expect.objectContaining({ datasetId, title: 'Cooling', terms }));
+  expect(await owner.cli('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
 
-  const { offerId } = await owner.types('offer', 'make', requestId, datasetId, '--columns', '2');
-  expect(await buyer.types('requirement', 'offers', requestId)).toMatchObject([
+  const { offerId } = await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2');
+  expect(await buyer.cli('requirement', 'offers', requestId)).toMatchObject([
     { offerId, terms, extent: { rows: 40 }, columns: [{ unit: '[degF]', rounded: true }] },
   ]);
-  await buyer.types('purchase', 'accept', offerId, '--terms', terms);
-  expect(await buyer.types('purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
-  await buyer.types('purchase', 'save', offerId, `${file}.copy`);
+  await buyer.cli('purchase', 'accept', offerId, '--terms', terms);
+  expect(await buyer.cli('purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
+  await buyer.cli('purchase', 'save', offerId, `${file}.copy`);
   expect(readFileSync(`${file}.copy`, 'utf8')).toBe(readFileSync(file, 'utf8'));
-  expect(await owner.types('offer', 'list')).toContainEqual(expect.objectContaining({ offerId, state: 'paid' }));
+  expect(await owner.cli('offer', 'list')).toContainEqual(expect.objectContaining({ offerId, state: 'paid' }));
 }

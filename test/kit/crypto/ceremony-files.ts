@@ -9,7 +9,7 @@ import { Arithmetic } from '../../../core/adapters/ceremony/arithmetic.ts';
 import { extendPowers, initialPowers, type PowersFacts, writePowers } from '../../../core/adapters/ceremony/phase-one.ts';
 import { geometricSeries, scalarBytes } from '../../../core/adapters/ceremony/points.ts';
 import { allSeries, basisSizesOf, pointsOf } from '../../../core/adapters/ceremony/powers-file.ts';
-import { words, writeSections } from '../../../core/adapters/ceremony/section-file.ts';
+import { encodeUint32s, writeSections } from '../../../core/adapters/ceremony/section-file.ts';
 import { singleThreadedCurve } from '../../../core/adapters/proving/snarkjs-prover.ts';
 import { withLock } from '../runner/file-lock.ts';
 
@@ -81,11 +81,11 @@ function basisAtTau(curve: Curve, size: number, lacksHighestPower: boolean): big
 export async function writeTinyCircuit(out: string, constraints = 20, publics = 1): Promise<void> {
   const wires = publics + constraints + 2;
   const side = (...entries: [number, bigint][]) => [
-    words(entries.length),
-    ...entries.flatMap(([wire, value]) => [words(wire), scalarBytes(value)]),
+    encodeUint32s(entries.length),
+    ...entries.flatMap(([wire, value]) => [encodeUint32s(wire), scalarBytes(value)]),
   ];
   const row = (x: number) => [...side([0, coefficient], [x, 1n]), ...side([x, order - 1n]), ...side([x + 1, 1n])];
-  const header = Buffer.concat([words(32), scalarBytes(order), words(wires, 0, publics, 0, wires, 0, constraints)]);
+  const header = Buffer.concat([encodeUint32s(32), scalarBytes(order), encodeUint32s(wires, 0, publics, 0, wires, 0, constraints)]);
   const rows = Buffer.concat(Array.from({ length: constraints }, (_, index) => row(publics + index)).flat());
   await writeSections(
     out,
@@ -102,8 +102,14 @@ export function tinyWitness(input: bigint): Uint8Array {
   const values = [1n];
   for (let x = input; values.length < 22; x = field.mul(x + coefficient, order - x)) values.push(x);
   values.push(0n);
-  const header = [words(1, 40, 0, 32), scalarBytes(order), words(values.length)];
+  const header = [encodeUint32s(1, 40, 0, 32), scalarBytes(order), encodeUint32s(values.length)];
   return new Uint8Array(
-    Buffer.concat([Buffer.from('wtns'), words(2, 2), ...header, words(2, 32 * values.length, 0), ...values.map(scalarBytes)]),
+    Buffer.concat([
+      Buffer.from('wtns'),
+      encodeUint32s(2, 2),
+      ...header,
+      encodeUint32s(2, 32 * values.length, 0),
+      ...values.map(scalarBytes),
+    ]),
   );
 }

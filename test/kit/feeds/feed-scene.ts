@@ -22,7 +22,7 @@ export type Running = Awaited<ReturnType<typeof running>>;
 export function hourOfLines(startMs: number, everySeconds: number): string {
   return Array.from({ length: 3600 / everySeconds }, (_, row) => {
     const seconds = startMs / 1000 + row * everySeconds;
-    const values = fields.map((field, place) => `${field}=${(50 + 20 * Math.sin(seconds / 500 + place)).toFixed(2)}`);
+    const values = fields.map((field, index) => `${field}=${(50 + 20 * Math.sin(seconds / 500 + index)).toFixed(2)}`);
     return `press ${values.join()} ${seconds}\n`;
   }).join('');
 }
@@ -31,13 +31,13 @@ export function hourOfLines(startMs: number, everySeconds: number): string {
 export async function ownerWithSource(market: Market) {
   const owner = await market.admit();
   const port = await freePortsInARow(1);
-  const { token } = await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
+  const { token } = await owner.cli('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   const write = (body: string) => sendLines({ port, token }, body);
   /** Adds an hourly feed for 0.1 coins. A period closes a second after a reading of a later period has arrived. */
   const addFeed = async (fromMs: number): Promise<string> => {
     const columns = ['--columns', ...fields.map((field) => `press.${field}=${field}`), '--between', 'temperature=0..100'];
     const periods = ['--period', '1h', '--from', new Date(fromMs).toISOString(), '--grace', '1s', '--wait', '24h'];
-    return (await owner.types('feed', 'add', 'press', '--source', 'press', ...columns, ...periods, '--price', '0.1', '--check-on-delivery'))
+    return (await owner.cli('feed', 'add', 'press', '--source', 'press', ...columns, ...periods, '--price', '0.1', '--check-on-delivery'))
       .link;
   };
   return { owner, write, addFeed };
@@ -48,7 +48,7 @@ export async function subscriber(market: Market, link: string, fromMs: number, b
   const buyer = await market.admit();
   const file = `${buyer.home}.csv`;
   const times = ['--from', new Date(fromMs).toISOString(), '--until', new Date(Date.now() + 48 * HOUR_MS).toISOString()];
-  const { subscriptionId } = await buyer.types('subscription', 'add', link, '--budget', budget, ...times, '--into', file);
+  const { subscriptionId } = await buyer.cli('subscription', 'add', link, '--budget', budget, ...times, '--into', file);
   const rows = () => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').slice(1) : []);
   return { buyer, subscriptionId: subscriptionId as string, rows };
 }

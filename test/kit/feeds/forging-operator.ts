@@ -4,12 +4,12 @@ import { EVM } from '@ethereumjs/evm';
 import { vi } from 'vitest';
 import { abiOf } from '../../../core/adapters/chain/contract-artifacts.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { readNetworkFile } from '../../../core/sharing/network-file.ts';
 import { lock, type Person, type ShareScene } from './share-scene.ts';
 
 type MarketEvent = readonly [name: string, ...values: unknown[]];
-type Index = Awaited<ReturnType<typeof openParticipant>>['index'];
+type Index = Awaited<ReturnType<typeof unlockMemberHome>>['index'];
 type Tables = Parameters<Parameters<Index['read']>[0]>[0];
 
 let carriers = 0;
@@ -33,8 +33,8 @@ export async function forgeEvents(scene: ShareScene, ...events: readonly MarketE
 
 /** Reads what everybody sees on the chain. `reader` must not be running. */
 export async function readChain<Result>(reader: Person, read: (tables: Tables) => Result): Promise<Result> {
-  const participant = await openParticipant({ home: reader.home, lock });
-  return participant.index.read(read).finally(() => participant.close());
+  const openHome = await unlockMemberHome({ home: reader.home, lock });
+  return openHome.index.read(read).finally(() => openHome.close());
 }
 
 /** Returns the databases of the storage nodes that serve a listing during `work`. */

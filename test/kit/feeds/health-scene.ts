@@ -91,8 +91,8 @@ export class HealthScene {
         this.#finished.merge(this.#growing);
         this.#growing = new Summary();
       }
-      for (const [place, [name, everyMs]] of [...this.machines].entries())
-        if ((this.nowMs - 1000 * place) % everyMs < stepMs) this.send(name);
+      for (const [index, [name, everyMs]] of [...this.machines].entries())
+        if ((this.nowMs - 1000 * index) % everyMs < stepMs) this.send(name);
       this.#program.scheduler.checkClock();
       await this.#program.scheduler.idle();
     }

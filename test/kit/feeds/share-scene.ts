@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { type Run, type Service, serve, vouchsafe } from '../commands/command-line.ts';
-import { type Member, memberAt } from '../commands/typing-member.ts';
+import { type CliMember, memberAt } from '../commands/typing-member.ts';
 import { createCertifiedNetwork } from '../ledger/certified-network.ts';
 import { nameMember } from '../networks/names.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
@@ -35,15 +35,15 @@ export async function startShareScene() {
     return work(operator).finally(() => operator.close());
   };
   const personAt = (name: string, passphrase = lock.passphrase) => {
-    const { home, types } = memberAt(at(name), { passphrase });
-    const run = (...words: string[]) => vouchsafe([...words, '--home', home], { passphrase });
+    const { home, cli } = memberAt(at(name), { passphrase });
+    const run = (...args: string[]) => vouchsafe([...args, '--home', home], { passphrase });
     return {
       home,
-      types,
+      cli,
       run,
       /** Returns the JSON of a command that may fail. */
-      tries: async (...words: string[]) => JSON.parse((await run(...words, '--json')).output),
-      share: async (id: string) => (await types('share', 'list')).find(({ shareId }: { shareId: string }) => shareId === id),
+      tries: async (...args: string[]) => JSON.parse((await run(...args, '--json')).output),
+      share: async (id: string) => (await cli('share', 'list')).find(({ shareId }: { shareId: string }) => shareId === id),
       async start() {
         running.set(name, await serve(['run', '--home', home], 1, { passphrase }));
       },
@@ -76,26 +76,26 @@ export async function startShareScene() {
       for (const home of folders.proxies) services.push(await serve(['proxy', '--home', home], 1, program));
     },
     /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
-    async withPhraseOf(member: Member, name: string) {
-      const { phrase } = await member.types('identity', 'phrase');
-      await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
+    async withPhraseOf(member: CliMember, name: string) {
+      const { phrase } = await member.cli('identity', 'phrase');
+      await (await createMemberHome({ home: at(name), lock, networkFile, phrase })).openHome.close();
       return personAt(name);
     },
     /** Admits a member with both roles and two pseudonyms. The first has the coins and the confirmed name. */
     async member(name: string, confirmedName?: string, coins = 20n) {
-      const { participant } = await createParticipant({ home: at(name), lock, networkFile });
-      const { applicationId } = await participant.membership.apply({
+      const { openHome } = await createMemberHome({ home: at(name), lock, networkFile });
+      const { applicationId } = await openHome.membership.apply({
         name,
         contact: name,
         roles: entityRoles.owner | entityRoles.consumer,
       });
       await withOperator(async (operator) => {
         await operator.decide(applicationId, 'approve', '');
-        if (coins > 0n) await operator.fund(participant.keysOf(0).account.address, coins * 10n ** 18n);
+        if (coins > 0n) await operator.fund(openHome.keysOf(0).account.address, coins * 10n ** 18n);
       });
-      await participant.membership.enrol(2);
-      if (confirmedName !== undefined) await nameMember({ withOperator }, participant, confirmedName);
-      await participant.close();
+      await openHome.membership.enrol(2);
+      if (confirmedName !== undefined) await nameMember({ withOperator }, openHome, confirmedName);
+      await openHome.close();
       return personAt(name);
     },
     async end() {

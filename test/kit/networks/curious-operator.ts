@@ -18,7 +18,7 @@ import { makeKeyPart } from '../../../core/crypto/key-parts.ts';
 import { decodeHeader } from '../../../core/crypto/scheme-encodings.ts';
 import { type DocumentLock, openDocument } from '../../../core/crypto/sealed-document.ts';
 import { readManifest } from '../../../core/dataset/table/payload.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { contractDomain, enrolmentTypes } from '../../../core/sharing/enrolment.ts';
 
 /** Records every byte that a server of this process receives or sends. */
@@ -40,7 +40,7 @@ export function recordTraffic() {
 }
 
 /** `spy` is an ordinary membership of the operator, through which it reads the chain. */
-export async function curiousOperator(networkHome: string, lock: DocumentLock, spy: Participant) {
+export async function curiousOperator(networkHome: string, lock: DocumentLock, spy: OpenHome) {
   const documents = new Map<string, Record<string, unknown>>();
   const homes = readdirSync(networkHome, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('home-key.sealed'));
   for (const home of homes.map(dirname)) {

@@ -1,6 +1,6 @@
 /** Gives confirmed names to the members of tests. */
 import type { ChainAccount } from '../../../core/crypto/key-derivation.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { advanceName } from '../../../core/services/member/membership/names/confirm-name.ts';
 import { newRecord } from '../../../core/services/member/membership/names/own-name-records.ts';
 import type { NetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -21,7 +21,7 @@ interface OperatedNetwork {
 }
 
 /** Names the member's pseudonym 0, or the delegate with this number, in a running network with one authority. */
-export async function nameMember(net: OperatedNetwork, member: Participant, name: string, delegate?: number): Promise<void> {
+export async function nameMember(net: OperatedNetwork, member: OpenHome, name: string, delegate?: number): Promise<void> {
   const { address } = (delegate === undefined ? member.keysOf(0) : member.delegateKeys(delegate)).account;
   const record = newRecord({ kind: delegate === undefined ? 'pseudonym' : 'delegate', number: delegate ?? 0, address }, name);
   const pending = await advanceName(member, record, 'request');

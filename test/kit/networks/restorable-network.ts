@@ -11,7 +11,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import type { Timers } from '../../../core/base/ports.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { startService } from '../../../core/services/launch/service-home.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
 import type { Call, MemberEvents } from '../../../core/services/member/work/member.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
@@ -130,12 +130,12 @@ export async function startRestorableNetwork() {
         world: { timers },
         onUnreadable: onFailure,
       };
-      const { participant } = await createParticipant({ ...place, networkFile: readFileSync(folders.networkFile, 'utf8') });
-      const { address } = participant.keysOf(0).account;
-      const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
+      const { openHome } = await createMemberHome({ ...place, networkFile: readFileSync(folders.networkFile, 'utf8') });
+      const { address } = openHome.keysOf(0).account;
+      const { applicationId } = await openHome.membership.apply({ name, contact: name, roles });
       await admit(address);
-      await participant.membership.enrol(1);
-      await participant.close();
+      await openHome.membership.enrol(1);
+      await openHome.close();
       const notices: string[] = [];
       const host = {
         translate: english,
@@ -153,7 +153,7 @@ export async function startRestorableNetwork() {
         address,
         notices,
         call,
-        open: () => openParticipant(place),
+        open: () => unlockMemberHome(place),
         backUp: () => replaceFolder(place.home, `${place.home}.backup`),
         restore: () => replaceFolder(`${place.home}.backup`, place.home),
         sentIn: (lost: readonly Transaction[]) => lost.filter(({ from }) => from?.toLowerCase() === address),

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { createNetwork, type NetworkPlan } from '../../../core/services/operator/founding/creation.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -89,18 +89,18 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
   const folders = networkFolders(home, site.plan);
   for (const service of [folders.pkg, ...folders.proxies]) await start(service);
   const provider = new ChainProvider([anvil.url], 31337);
-  const people: Participant[] = [];
+  const people: OpenHome[] = [];
 
-  /** Creates a funded and enrolled member. To take the member offline, a test closes the returned `Participant`. */
-  const person = async (name: string, roles: number): Promise<Participant> => {
+  /** Creates a funded and enrolled member. To take the member offline, a test closes the returned `OpenHome`. */
+  const person = async (name: string, roles: number): Promise<OpenHome> => {
     const config = { home: join(folder, name), lock, artifactFolder: folders.artifacts };
     const networkFile = await readFile(folders.networkFile, 'utf8');
-    const { participant } = await createParticipant({ ...config, networkFile });
-    people.push(participant);
-    const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
-    await admit(applicationId, participant.keysOf(0).account.address);
-    await participant.membership.enrol(1);
-    return participant;
+    const { openHome } = await createMemberHome({ ...config, networkFile });
+    people.push(openHome);
+    const { applicationId } = await openHome.membership.apply({ name, contact: name, roles });
+    await admit(applicationId, openHome.keysOf(0).account.address);
+    await openHome.membership.enrol(1);
+    return openHome;
   };
 
   return {
@@ -113,10 +113,10 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
     owner: await person('owner', entityRoles.owner),
     buyer: await person('buyer', entityRoles.consumer),
     person,
-    async reopen(name: string): Promise<Participant> {
-      const participant = await openParticipant({ home: join(folder, name), lock, artifactFolder: folders.artifacts });
-      people.push(participant);
-      return participant;
+    async reopen(name: string): Promise<OpenHome> {
+      const openHome = await unlockMemberHome({ home: join(folder, name), lock, artifactFolder: folders.artifacts });
+      people.push(openHome);
+      return openHome;
     },
     /** Advances the chain's clock. */
     async wait(seconds: number): Promise<void> {
@@ -132,7 +132,7 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
       }
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it already.
+      for (const openHome of people) await openHome.close().catch(() => undefined); // The test may have closed it already.
       provider.destroy();
       await site.end();
     },

@@ -45,31 +45,31 @@ function spawnOn(machine: string, command: readonly string[]): ChildProcess {
 }
 
 /** Each machine has one home, with the machine's name. */
-function begin(machine: string, words: readonly string[]): ChildProcess {
-  const child = spawnOn(machine, [process.execPath, commandLine, ...words, '--home', join(folder, machine), '--passphrase-fd', '0']);
+function begin(machine: string, args: readonly string[]): ChildProcess {
+  const child = spawnOn(machine, [process.execPath, commandLine, ...args, '--home', join(folder, machine), '--passphrase-fd', '0']);
   child.stdin?.end(`${passphrase}\n`);
   return child;
 }
 
-async function serve(machine: string, words: readonly string[]): Promise<ChildProcess> {
-  const child = begin(machine, words);
+async function serve(machine: string, args: readonly string[]): Promise<ChildProcess> {
+  const child = begin(machine, args);
   running.push(child);
   await ready(child, machine, 1, /The node is running|^ready/gm);
   return child;
 }
 
 /** Runs a command to its end, and returns its exit status and its JSON. */
-async function attempt(machine: string, ...words: string[]) {
-  const child = begin(machine, [...words, '--json']);
+async function attempt(machine: string, ...args: string[]) {
+  const child = begin(machine, [...args, '--json']);
   let output = '';
   child.stdout?.on('data', (chunk) => (output += chunk));
   const [code] = await once(child, 'close');
   return { code, output, result: JSON.parse(output) };
 }
 
-async function types(machine: string, ...words: string[]) {
-  const { code, output, result } = await attempt(machine, ...words);
-  assert.equal(code, 0, `${machine}: ${words.join(' ')}: ${output}`);
+async function cli(machine: string, ...args: string[]) {
+  const { code, output, result } = await attempt(machine, ...args);
+  assert.equal(code, 0, `${machine}: ${args.join(' ')}: ${output}`);
   return result;
 }
 
@@ -122,10 +122,10 @@ async function healthCheck(): Promise<number> {
 async function admit(members: readonly string[]): Promise<ChildProcess[]> {
   const list = join(folder, 'customers.csv');
   writeFileSync(list, ['name', ...members, ''].join('\n'));
-  const { networkCode, invitations } = await types('server', 'node', 'invite', '--list', list, '--out', join(folder, 'invitations'));
+  const { networkCode, invitations } = await cli('server', 'node', 'invite', '--list', list, '--out', join(folder, 'invitations'));
   return Promise.all(
     members.map(async (machine, position) => {
-      const joined = await types(machine, 'join', '--network', invitations[position].file, '--network-code', networkCode);
+      const joined = await cli(machine, 'join', '--network', invitations[position].file, '--network-code', networkCode);
       assert.equal(joined.state, 'approved');
       note(`${machine} is a member`);
       await makeOpeningCheap(join(folder, machine), passphrase);
@@ -143,15 +143,15 @@ async function share(customer: string): Promise<() => Promise<void>> {
   const rows = Array.from({ length: ROWS }, (_, row) => `2024-03-01T10:${10 + row}:00Z,${lowest + row}\n`);
   const [table, file] = ['csv', 'vouchsafe-share'].map((ending) => join(folder, `press-${number}.${ending}`)) as [string, string];
   writeFileSync(table, `time,Temperature (°C)\n${rows.join('')}`);
-  const { datasetId } = await types('office', 'dataset', 'import', table);
-  const { shareId } = await types('office', 'share', 'add', datasetId, '--with', `${customer} ${number}`, '--out', file);
-  await types(customer, 'share', 'accept', file);
-  const seen = async () => (await types(customer, 'share', 'list')).find((each: { shareId: string }) => each.shareId === shareId);
+  const { datasetId } = await cli('office', 'dataset', 'import', table);
+  const { shareId } = await cli('office', 'share', 'add', datasetId, '--with', `${customer} ${number}`, '--out', file);
+  await cli(customer, 'share', 'accept', file);
+  const seen = async () => (await cli(customer, 'share', 'list')).find((each: { shareId: string }) => each.shareId === shareId);
   const code = await until(`${customer} has a code`, async () => (await seen()).code);
-  await types('office', 'share', 'confirm', shareId, '--code', code);
+  await cli('office', 'share', 'confirm', shareId, '--code', code);
   const { offerId } = await until(`the data has arrived at ${customer}`, () => seen().then((each) => each.state === 'delivered' && each));
   const checkChart = async () => {
-    const [series] = (await types(customer, 'view', 'purchase', offerId)).series;
+    const [series] = (await cli(customer, 'view', 'purchase', offerId)).series;
     assert.partialDeepStrictEqual(series, { count: ROWS, least: lowest, greatest: lowest + ROWS - 1 });
     note(`checked: ${customer} sees its chart`);
   };
@@ -163,7 +163,7 @@ async function checkLoneServer(): Promise<void> {
   assert.deepEqual(machines.publicPorts('server'), [443]);
   assert.equal(globSync('**/ledger', { cwd: join(folder, 'server') }).length, 2);
   const status = await until('trading is possible, and the server was reached from outside', async () => {
-    const seen = await types('server', 'node', 'status');
+    const seen = await cli('server', 'node', 'status');
     return seen.trading === 'possible' && seen.reach.state === 'recent' && seen;
   });
   assert.partialDeepStrictEqual(status, { companies: [{ state: 'working', isConfirmed: true }], switchOff: { answer: 'no' } });
@@ -183,19 +183,19 @@ async function move(boltsProgram: ChildProcess): Promise<void> {
   writeFileSync(oldFile, networkText('server'));
   await stopService(boltsProgram);
   machines.name({ [FIRST_NAME]: serverAddress, [SECOND_NAME]: serverAddress });
-  await types('server', 'node', 'move', '--host', SECOND_NAME);
+  await cli('server', 'node', 'move', '--host', SECOND_NAME);
   const hasFollowed = (machine: string) => networkText(machine).includes(SECOND_NAME) && networkText(machine) === networkText('server');
   await until('acme and the office have followed by themselves', async () => ['acme', 'office'].every(hasFollowed));
   machines.name({ [SECOND_NAME]: serverAddress });
 
   await serve('bolt', ['run']);
-  assert.match(JSON.stringify((await types('bolt', 'status')).connection), /vouchsafe network use/);
+  assert.match(JSON.stringify((await cli('bolt', 'status')).connection), /vouchsafe network use/);
   const { network } = JSON.parse(networkText('server'));
   writeFileSync(forgedFile, signNetworkFile({ ...network, serial: network.serial + 1 }, operatorKey));
   await checkRefused(forgedFile, 'NETWORK_FILE_NOT_APPROVED');
-  assert.deepEqual((await types('bolt', 'network', 'use', networkFileOf('server'))).addresses, [`${SECOND_NAME}:443`]);
+  assert.deepEqual((await cli('bolt', 'network', 'use', networkFileOf('server'))).addresses, [`${SECOND_NAME}:443`]);
   await checkRefused(oldFile, 'NETWORK_FILE_OLDER');
-  assert.equal((await types('bolt', 'status')).connection.state, 'working');
+  assert.equal((await cli('bolt', 'status')).connection.state, 'working');
   note('checked: bolt has taken the new file, and refused a forged and an older one');
 }
 
@@ -205,11 +205,11 @@ async function addCompany(): Promise<void> {
   machines.openPort('server', VALIDATOR_PORT);
   await serve('birch', ['node', 'up', '--name', 'Birch', '--host', 'birch.example', '--port', '443']);
   const change = ['node', 'add', nodeAddress(await ownNodeCard(join(folder, 'birch')))];
-  const { id } = await types('server', ...change, '--no-wait');
+  const { id } = await cli('server', ...change, '--no-wait');
   await until('Birch has approved', async () => (await attempt('birch', 'authorities', 'approve', id)).code === 0);
-  await types('server', ...change);
+  await cli('server', ...change);
   await until('both companies work', async () => {
-    const { trading, companies, reach } = await types('server', 'node', 'status');
+    const { trading, companies, reach } = await cli('server', 'node', 'status');
     return trading === 'possible' && reach === null && companies.filter(({ state }: { state: string }) => state === 'working').length === 2;
   });
   assert.deepEqual(machines.publicPorts('server'), [443, VALIDATOR_PORT]);
@@ -230,7 +230,7 @@ assert.notEqual(await healthCheck(), 0);
 const place = ['--host', FIRST_NAME, '--port', '443', ...(mode === 'nginx' ? ['--reverse-proxy', '127.0.0.1'] : [])];
 await serve('server', ['node', 'up', '--found', '--name', 'Maker', ...place, '--metrics', '9464']);
 await until("the Compose file's health check passes", async () => (await healthCheck()) === 0);
-const fresh = await types('server', 'node', 'status');
+const fresh = await cli('server', 'node', 'status');
 assert.deepEqual(fresh.reach, { state: 'never', lastAt: null });
 assert.partialDeepStrictEqual(fresh.findings, [{ code: 'not-reached', severity: 'info' }]);
 

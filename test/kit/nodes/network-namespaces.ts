@@ -21,8 +21,8 @@ export async function playIsolated(program: string, args: readonly string[], sig
   const log = openSync(logFile, 'w');
   // The shell is process 1, and reaps the orphans of killed nodes.
   const story = ['sh', '-c', '"$@"; exit $?', 'sh', process.execPath, join(import.meta.dirname, program), folder, ...args];
-  const [launcher = '', ...words] = [...isolation, ...story];
-  const [code] = await once(spawn(launcher, words, { stdio: ['ignore', log, log], signal, killSignal: 'SIGKILL' }), 'exit');
+  const [launcher = '', ...commandArgs] = [...isolation, ...story];
+  const [code] = await once(spawn(launcher, commandArgs, { stdio: ['ignore', log, log], signal, killSignal: 'SIGKILL' }), 'exit');
   closeSync(log);
   const output = readFileSync(logFile, 'utf8');
   if (code !== 0) throw new Error(`${logFile}:\n${output}`);

@@ -60,27 +60,27 @@ class FaultyOperators extends NodeOperators {
     await this.#kill(company);
   }
 
-  override change(proposer: string, words: readonly string[], approvers: readonly string[]): Promise<void> {
+  override change(proposer: string, args: readonly string[], approvers: readonly string[]): Promise<void> {
     this.#changeStart = readLog(proposer).length;
-    return super.change(proposer, words, approvers);
+    return super.change(proposer, args, approvers);
   }
 
   /** The proposer repeats its command only after the end, so the nodes must resume by themselves. */
-  protected override async awaitChange(proposer: string, words: readonly string[]): Promise<void> {
+  protected override async awaitChange(proposer: string, args: readonly string[]): Promise<void> {
     await logged(proposer, this.#changeStart, stepEvent);
     machines.cutOff('Cedar');
     await this.#kill(proposer);
-    note(`fault in ${words[1]}: ${proposer} is killed, and Cedar is cut off`);
+    note(`fault in ${args[1]}: ${proposer} is killed, and Cedar is cut off`);
     const restart = readLog(proposer).length;
     await this.up(proposer);
     await delay(PARTITION_MS);
     machines.connect('Cedar');
     await logged(proposer, restart, laterEvent);
     await this.#kill('Dogwood');
-    note(`fault in ${words[1]}: Dogwood is killed`);
+    note(`fault in ${args[1]}: Dogwood is killed`);
     await this.up('Dogwood');
     await logged(proposer, this.#changeStart, endEvent);
-    await super.awaitChange(proposer, words);
+    await super.awaitChange(proposer, args);
   }
 
   protected override placeOf(company: string): string[] {

@@ -13,8 +13,8 @@ import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { upgradeNetwork } from '../../../core/services/operator/changes/upgrade.ts';
 import { firstHome } from '../../../core/version-1/home.ts';
@@ -42,7 +42,7 @@ interface Contents {
 }
 
 /** Returns what the inner functions of version 1 take. */
-export const asFirst = (member: Participant) =>
+export const asFirst = (member: OpenHome) =>
   firstHome(member, async () => openFirstFiles(member.home, await loadPoseidon(), member.folders.keyOf));
 
 export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
@@ -74,7 +74,7 @@ export async function startFirstNetwork() {
     for (const service of running.keys()) await stop(service);
   };
   await startServices(3);
-  const people: Participant[] = [];
+  const people: OpenHome[] = [];
   return {
     folder,
     home,
@@ -83,10 +83,10 @@ export async function startFirstNetwork() {
     start,
     stop,
     /** Opens the home of `owner` or `buyer`. */
-    async open(name: string): Promise<Participant> {
-      const participant = await openParticipant({ home: join(folder, name), lock, artifactFolder: join(home, 'artifacts') });
-      people.push(participant);
-      return participant;
+    async open(name: string): Promise<OpenHome> {
+      const openHome = await unlockMemberHome({ home: join(folder, name), lock, artifactFolder: join(home, 'artifacts') });
+      people.push(openHome);
+      return openHome;
     },
     /** Adds a version 2 market. Tests must reopen a member's home to see the new market. */
     async upgrade(): Promise<void> {
@@ -100,7 +100,7 @@ export async function startFirstNetwork() {
       await provider.send('evm_mine', []);
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it already.
+      for (const openHome of people) await openHome.close().catch(() => undefined); // The test may have closed it already.
       await stopServices();
       provider.destroy();
       const exit = once(anvil, 'exit');

@@ -14,7 +14,7 @@ import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
 import { restoreBackup } from '../../../core/services/backup/backup.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
@@ -68,14 +68,14 @@ export async function startReleasedHomes<Contents>(archive: HomesArchive, startN
   const [network] = await Promise.all([startNetwork(folder), ...members.map((member) => makeOpeningCheap(at(member), passphrase))]);
 
   /** Runs a command that must succeed in the home `member`, and returns its output. */
-  async function run(member: string, ...words: string[]): Promise<string> {
-    const { code, output, errors } = await vouchsafe([...words, '--home', at(member)], { passphrase });
-    expect(code, `${words.join(' ')}: ${errors}`).toBe(0);
+  async function run(member: string, ...args: string[]): Promise<string> {
+    const { code, output, errors } = await vouchsafe([...args, '--home', at(member)], { passphrase });
+    expect(code, `${args.join(' ')}: ${errors}`).toBe(0);
     return output;
   }
 
   /** Like `run`, but returns the parsed output of `--json`, with balances that leave out an allowance. */
-  const json = async (member: string, ...words: string[]) => JSON.parse(await run(member, ...words, '--json'), withoutAllowance);
+  const json = async (member: string, ...args: string[]) => JSON.parse(await run(member, ...args, '--json'), withoutAllowance);
 
   return {
     at,
@@ -104,8 +104,8 @@ export async function startReleasedHomes<Contents>(archive: HomesArchive, startN
       const home = at('app', 'profiles', activeProfile);
       const place =
         part === 'profile' ? { home, lock: { key } } : { home: delegateHome(home), lock: { key: delegateKey(key, activeProfile) } };
-      const participant = await openParticipant({ ...place, artifactFolder: at('app', 'artifacts') });
-      const program = await openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
+      const openHome = await unlockMemberHome({ ...place, artifactFolder: at('app', 'artifacts') });
+      const program = await openProgram(openHome, { notify: () => undefined, log: () => undefined, translate: english });
       await program.begin();
       return program;
     },

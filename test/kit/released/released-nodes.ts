@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { type Run, vouchsafe } from '../commands/command-line.ts';
-import { type Member, memberAt, typist } from '../commands/typing-member.ts';
+import { type CliMember, jsonCli, memberAt } from '../commands/typing-member.ts';
 import { freePortsInARow } from '../networks/story-network.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 
@@ -13,53 +13,53 @@ export interface Company {
 
 const patiently = { timeout: 600_000, interval: 2000 };
 
-export const types = ({ home, program }: Company, ...words: string[]) => typist(program)(...words, '--home', home);
+export const cli = ({ home, program }: Company, ...args: string[]) => jsonCli(program)(...args, '--home', home);
 
 /** Creates the company's node without starting it, and returns its address. */
 export async function createCompany(company: Company, name: string): Promise<string> {
   const port = await freePortsInARow(2);
   const place = ['--host', '127.0.0.1', '--port', `${port}`, '--validator-port', `${port + 1}`];
-  return (await types(company, 'node', 'up', '--no-start', '--name', name, ...place)).address;
+  return (await cli(company, 'node', 'up', '--no-start', '--name', name, ...place)).address;
 }
 
 export async function approve(id: string, ...companies: Company[]): Promise<void> {
   for (const company of companies) {
-    await expect.poll(() => types(company, 'authorities', 'approve'), patiently).toContainEqual(expect.objectContaining({ id }));
-    await types(company, 'authorities', 'approve', id);
+    await expect.poll(() => cli(company, 'authorities', 'approve'), patiently).toContainEqual(expect.objectContaining({ id }));
+    await cli(company, 'authorities', 'approve', id);
   }
 }
 
 /** Proposes a plan, lets the others approve it, and waits for its end. */
 export async function agree(command: string[], proposer: Company, ...others: Company[]): Promise<void> {
-  const { id } = await types(proposer, ...command, '--no-wait');
+  const { id } = await cli(proposer, ...command, '--no-wait');
   await approve(id, ...others);
-  await types(proposer, ...command);
+  await cli(proposer, ...command);
 }
 
 /** Waits until the observer sees working nodes of these releases. */
 export async function expectWorking(observer: Company, ...releases: string[]): Promise<void> {
   const companies = releases.map((each) => ({ state: 'working', release: each, missingCopies: 0 }));
-  await expect.poll(() => types(observer, 'node', 'status'), patiently).toMatchObject({ companies });
+  await expect.poll(() => cli(observer, 'node', 'status'), patiently).toMatchObject({ companies });
 }
 
 /** Two companies pay the member. */
-export async function pay(member: Member, proposer: Company, approver: Company, coins: number): Promise<void> {
-  const payee = async () => (await member.types('identity', 'show')).pseudonyms[0];
+export async function pay(member: CliMember, proposer: Company, approver: Company, coins: number): Promise<void> {
+  const payee = async () => (await member.cli('identity', 'show')).pseudonyms[0];
   const before = await payee();
   const payment = ['network', 'fund', before.address, `${coins}`];
   expect((await vouchsafe([...payment, '--home', proposer.home], proposer.program)).errors).toContain('AUTHORITIES_WAITING');
-  await types(approver, ...payment);
+  await cli(approver, ...payment);
   await expect.poll(async () => Number((await payee()).coins), patiently).toBeCloseTo(Number(before.coins) + coins);
 }
 
 /** Admits a member with 20 coins, whose home lies beside that of the first company. */
-export async function admitAtNodes(companies: readonly [Company, ...Company[]], name: string, program: Run): Promise<Member> {
+export async function admitAtNodes(companies: readonly [Company, ...Company[]], name: string, program: Run): Promise<CliMember> {
   const [first] = companies;
   const member = memberAt(join(dirname(first.home), name), program);
-  const { applicationId } = await member.types('join', '--network', join(first.home, 'network.json'), '--name', name);
+  const { applicationId } = await member.cli('join', '--network', join(first.home, 'network.json'), '--name', name);
   await makeOpeningCheap(member.home, program.passphrase ?? '');
   for (const company of companies)
-    await typist(company.program)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', company.home);
-  await member.types('identity', 'enrol', '--count', '1');
+    await jsonCli(company.program)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', company.home);
+  await member.cli('identity', 'enrol', '--count', '1');
   return member;
 }

@@ -44,7 +44,7 @@ export class MemoryTrade {
   offerIds = async ({ datasetId }: { datasetId?: Hex }) =>
     [...this.offers.values()].filter((offer) => offer.datasetId === datasetId).map(({ offerId }) => offerId);
   readonly words = new Map<bigint, string>();
-  offerWords = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '' });
+  publishedOffer = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '' });
   soldOffers = async () => [];
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;

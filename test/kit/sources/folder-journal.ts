@@ -15,7 +15,7 @@ import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { ReadingValue } from '../../../core/dataset/readings/readings.ts';
 import { problemsOf } from '../../../core/services/member/data/sources/questions.ts';
 import { answersTo, withAnswers, withContinuation, withReset, withUse } from '../../../core/services/member/data/sources/series-choice.ts';
-import { placeOf, type StoredSource, soldOf } from '../../../core/services/member/data/sources/stored-sources.ts';
+import { journalLocation, type StoredSource, soldOf } from '../../../core/services/member/data/sources/stored-sources.ts';
 import { readingsIn } from './message-journal.ts';
 
 export function folderJournal(given: readonly Preset[] = []) {
@@ -25,8 +25,8 @@ export function folderJournal(given: readonly Preset[] = []) {
   mkdirSync(address);
   const retention = { keepDays: 30, keepBytes: 1e9, neededFrom: null };
   let source: StoredSource = { name: 'a', id: 'a', key: randomKey(), kind: 'folder', address, tokenHash: null, uses: [], ...retention };
-  const place = placeOf(home, source);
-  const contents = () => new Journal(place).contents();
+  const location = journalLocation(home, source);
+  const contents = () => new Journal(location).contents();
   let seconds = 1e9;
   onTestFinished(() => rmSync(home, { recursive: true }));
   const append = (files: Readonly<Record<string, string | Uint8Array>>) => {
@@ -43,13 +43,13 @@ export function folderJournal(given: readonly Preset[] = []) {
   /** Appends to the files, and starts the source again for two looks. An archive needs both. */
   const add = async (files: Parameters<typeof append>[0] = {}) => {
     append(files);
-    const journal = new JournalWriter(place, retention);
+    const journal = new JournalWriter(location, retention);
     journal.series.configure({ ...source, sold: soldOf(source) });
     const errors: unknown[] = [];
     const facts: (readonly LocalizedText[])[] = [];
     const settings = () => ({ address, presets, tokenHash: null });
     const folder = await FollowedFolder.open({
-      place,
+      location,
       journal,
       settings,
       report: (error) => errors.push(error),
@@ -60,7 +60,7 @@ export function folderJournal(given: readonly Preset[] = []) {
     journal.finishSegment();
     const stored = await contents();
     return {
-      ...(await readingsIn(place)),
+      ...(await readingsIn(location)),
       count: stored.series.reduce((sum, { readings }) => sum + readings, 0),
       open: problemsOf(source, stored, Date.now()).filter(({ isOpen }) => isOpen),
       error: errors.at(-1),
@@ -71,7 +71,7 @@ export function folderJournal(given: readonly Preset[] = []) {
     add,
     remove: (name: string) => rmSync(join(address, name)),
     /** A backup holds no journal. */
-    restoreBackup: () => rmSync(place.folder, { recursive: true }),
+    restoreBackup: () => rmSync(location.folder, { recursive: true }),
     async answer(answer: 'keep' | 'split' | 'replace') {
       const stored = await contents();
       source = withAnswers(source, answersTo(problemsOf(source, stored, Date.now()), { name: 'a', answer }), stored);
@@ -95,13 +95,13 @@ export function folderJournal(given: readonly Preset[] = []) {
       readings: readonly (readonly [series: string, claim: object, ms: number, value: number])[],
     ) {
       append({ [name]: text });
-      const journal = new JournalWriter(place, retention);
+      const journal = new JournalWriter(location, retention);
       const batch = journal.batch();
       for (const [series, claim, ms, value] of readings)
         batch.add({ name: series, unit: null, origin: JSON.stringify(claim) }, ms, 0, value);
       await journal.store(batch);
       journal.finishSegment();
-      const marks = new Marks(place);
+      const marks = new Marks(location);
       const times = readings.map(([, , ms]) => ms);
       const series = [...new Set(readings.map(([each]) => each))];
       const stretch = {
@@ -124,12 +124,12 @@ export function folderJournal(given: readonly Preset[] = []) {
       readings: readonly (readonly [series: string, ms: number, value: ReadingValue])[],
     ) {
       append(files);
-      const journal = new JournalWriter(place, retention);
+      const journal = new JournalWriter(location, retention);
       const batch = journal.batch();
       for (const [name, ms, value] of readings) batch.add({ name, unit: null, origin: '' }, ms, 0, value);
       await journal.store(batch);
       journal.finishSegment();
-      const marks = new Marks(place);
+      const marks = new Marks(location);
       for (const [name, text] of Object.entries(files)) marks.set(name, markOf(name, text));
       await marks.save();
     },

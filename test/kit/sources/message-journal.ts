@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { Journal } from '../../../core/adapters/journal/journal-reader.ts';
 import { JournalWriter } from '../../../core/adapters/journal/journal-writer.ts';
-import type { JournalPlace } from '../../../core/adapters/journal/segment.ts';
+import type { JournalLocation } from '../../../core/adapters/journal/segment.ts';
 import type { SeriesSettings } from '../../../core/adapters/journal/series-register.ts';
 import { reasons } from '../../../core/adapters/journal/set-aside.ts';
 import { randomKey } from '../../../core/adapters/system/keyed-file.ts';
@@ -18,10 +18,14 @@ export const minuteMs = (minute: number) => NOW - 3_640_000 + minute * 60_000;
 
 export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
   const root = mkdtempSync(join(tmpdir(), 'vouchsafe-messages-'));
-  const place = { folder: join(root, 'journals', 'one'), key: randomKey() };
+  const location = { folder: join(root, 'journals', 'one'), key: randomKey() };
   let arrivalMs = NOW;
   const start = (settings: typeof options) => {
-    const writer = new JournalWriter(place, { keepDays: 30, keepBytes: 1e9, neededFrom: null }, { wallMs: () => NOW, steadyMs: () => 0 });
+    const writer = new JournalWriter(
+      location,
+      { keepDays: 30, keepBytes: 1e9, neededFrom: null },
+      { wallMs: () => NOW, steadyMs: () => 0 },
+    );
     writer.series.configure({ ...settings, isMachine: true });
     return { writer, decoder: new MessageDecoder(settings) };
   };
@@ -41,12 +45,12 @@ export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
       source.writer.finishSegment();
       source = start(settings);
     },
-    read: () => readingsIn(place),
+    read: () => readingsIn(location),
   };
 }
 
-export async function readingsIn(place: JournalPlace) {
-  const journal = new Journal(place);
+export async function readingsIn(location: JournalLocation) {
+  const journal = new Journal(location);
   const { series, problems, origins } = await journal.contents();
   const readings = await journal.read(
     series.map(({ name }) => name),

@@ -17,7 +17,7 @@ import {
   VariantArrayType,
 } from 'node-opcua-client';
 import { OPCUAServer, type OPCUAServerOptions, RegisterServerMethod } from 'node-opcua-server';
-import { certificateViewOf } from '../../../core/adapters/sources/machine-errors.ts';
+import { describeServerCertificate } from '../../../core/adapters/sources/machine-errors.ts';
 import { makeOwnCertificate } from '../../../core/adapters/sources/opcua/own-certificate.ts';
 import type { KeyPair } from '../../../core/adapters/sources/source-kind.ts';
 
@@ -91,7 +91,7 @@ export async function startOpcuaServer(options: OpcuaServerOptions = {}) {
   await server.initialize();
   const plant = plantOf(server);
   await server.start();
-  const { fingerprint } = certificateViewOf(certificate.certificate);
+  const { fingerprint } = describeServerCertificate(certificate.certificate);
   const stop = () => server.shutdown(0).finally(() => rmSync(files, { recursive: true, force: true }));
   const address = `opc.tcp://127.0.0.1:${port}`;
   return { ...plant, server, address, port, certificate, fingerprint, trust, limits, calls, stop };

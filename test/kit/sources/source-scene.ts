@@ -28,7 +28,7 @@ export async function sourceScene(parent = tmpdir()) {
     const changed = () => undefined;
     const scheduler = testScheduler({ onFault });
     const health = new HealthMonitor({ documents, clock: systemClock, scheduler, host, changed, onFault });
-    const part = openSources({ participant: { home, documents, clock: systemClock }, host, scheduler, changed, health });
+    const part = openSources({ openHome: { home, documents, clock: systemClock }, host, scheduler, changed, health });
     health.begin();
     await part.begin?.();
     return { part, close: () => Promise.all([part.close(), scheduler.close()]) };

@@ -31,13 +31,13 @@ export async function* wrongPayments({ buyers, plant, trades }: World & Snapshot
 export async function* untidyHomes({ buyers, plant, trades }: World & Snapshot) {
   const isOld = ({ day, shareId, dueAt }: Trade) => day !== null && shareId === undefined && dayAt(1000 * Number(dueAt)) < today() - 4;
   for (const buyer of [...buyers, plant.buyer]) {
-    const { participant } = await buyer.member();
+    const { openHome } = await buyer.member();
     for (const { offerId, day } of paidBy(buyer, trades).filter(isOld)) {
       if (!archiveOf(buyer.home).has(String(offerId))) {
-        const work = await loadPurchase(participant, String(offerId));
+        const work = await loadPurchase(openHome, String(offerId));
         yield `${buyer.name} has not archived day ${day}, whose purchase has ${work ? `the state "${work.state}"` : 'no record'}`;
       }
-      const hasData = hasReceived(participant, String(offerId));
+      const hasData = hasReceived(openHome, String(offerId));
       if (buyer === plant.buyer && hasData) yield `${buyer.name} still has its copy of day ${day}`;
       if (buyer !== plant.buyer && !hasData && !buyer.hasLostData) yield `${buyer.name} has lost its copy of day ${day}`;
     }

@@ -163,15 +163,15 @@ function isAsSent(rows: readonly Row[], { fixedColumns }: Buyer, owner: Owner, {
 async function* unfinishedWork({ members, buyers, trades, balanceOf, network }: Observed) {
   for (const computer of members) {
     const { name, address, delegate } = computer;
-    const { scheduler, agenda, participant } = await computer.member();
+    const { scheduler, agenda, openHome } = await computer.member();
     for (const task of scheduler.statuses())
       if (task.blockingError) yield `the task ${task.name} of ${name} is blocked: ${JSON.stringify(task.blockingError)}`;
     // A deletion waits until the storage nodes have kept the data for its buyers.
     for (const { entry, state, error } of agenda.views())
       if (entry.kind !== 'deletion' || state !== 'waiting-for-other') yield `${name} has a job ${entry.kind} that is ${state}: ${error}`;
-    if ((await participant.outbox.pending()).length > 0) yield `${name} has a pending transaction`;
-    if (participant.network.serial !== network.held.network.serial) yield `${name} has an old network file`;
-    if (((await participant.chain.entity(address))?.expiry ?? 0) < Date.now() / 1000) yield `the enrolment of ${name} has expired`;
+    if ((await openHome.outbox.pending()).length > 0) yield `${name} has a pending transaction`;
+    if (openHome.network.serial !== network.held.network.serial) yield `${name} has an old network file`;
+    if (((await openHome.chain.entity(address))?.expiry ?? 0) < Date.now() / 1000) yield `the enrolment of ${name} has expired`;
     if (delegate === undefined) continue;
     const spent = pricesOf(trades.filter((trade) => trade.buyer === delegate.address && isCharged(trade)));
     if (balanceOf(delegate.address).coins + spent < delegate.wei) yield `the delegate of ${name} lacks coins`;

@@ -9,12 +9,12 @@ import { english } from '../../../core/base/sentence.ts';
 import { createPhrase, type PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import type { HealthView } from '../../../core/operations/health.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import type { ParticipantConfig } from '../../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import type { OpenHomeConfig } from '../../../core/services/member/home/participant.ts';
+import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
 import { createDelegateHome, type DelegateGrant } from '../../../core/services/member/membership/delegates/grant.ts';
 import { ReopeningProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
-import type { Call, Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
 import { seededRandom } from '../../kit/runner/seeded-random.ts';
 import { lock } from './company.ts';
@@ -50,7 +50,7 @@ export class Computer {
   /** The health that this home has last announced, by kind and id. */
   readonly announced = new Map<string, HealthView>();
   readonly #environment: Environment;
-  readonly #config: ParticipantConfig;
+  readonly #config: OpenHomeConfig;
   readonly #phrase: string;
   #program: ReopeningProgram | undefined;
 
@@ -84,20 +84,20 @@ export class Computer {
 
   readonly call: Call = (name, request) => this.#running().use(({ call }) => call(name, request, { isCommand: true }));
 
-  member(): Promise<Member> {
+  member(): Promise<MemberContext> {
     return this.#running().use(async ({ member }) => member);
   }
 
   /** Creates the home, has the operators admit the member, and starts the program. The coins arrive later. */
   async join(roles: number): Promise<void> {
     const { network, story } = this.#environment;
-    const participant = await this.#createHome();
-    this.keys = participant.keysOf(0);
+    const openHome = await this.#createHome();
+    this.keys = openHome.keysOf(0);
     this.address = this.keys.account.address;
-    const { applicationId } = await participant.membership.apply({ name: this.name, contact: this.name, roles });
+    const { applicationId } = await openHome.membership.apply({ name: this.name, contact: this.name, roles });
     await network.admit(applicationId, STARTING_WEI);
-    await participant.membership.enrol(1);
-    await participant.close();
+    await openHome.membership.enrol(1);
+    await openHome.close();
     story.add(`${this.name} has joined`);
     await this.start();
   }
@@ -106,7 +106,7 @@ export class Computer {
   async becomeDelegate(grant: DelegateGrant): Promise<void> {
     await createDelegateHome(this.#config, grant);
     await this.start();
-    this.keys = (await this.member()).participant.keysOf(0);
+    this.keys = (await this.member()).openHome.keysOf(0);
     this.address = grant.address;
   }
 
@@ -161,7 +161,7 @@ export class Computer {
 
   async #createHome() {
     const networkFile = this.#environment.network.held.text;
-    return (await createParticipant({ ...this.#config, networkFile, phrase: this.#phrase })).participant;
+    return (await createMemberHome({ ...this.#config, networkFile, phrase: this.#phrase })).openHome;
   }
 
   #running(): ReopeningProgram {

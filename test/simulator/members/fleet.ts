@@ -55,10 +55,10 @@ export async function* wrongRetention({ buyers: [buyer] }: World) {
 }
 
 export async function* wrongCharts({ buyers: [buyer], owners, trades }: World & Snapshot) {
-  const { participant } = await buyer.member();
+  const { openHome } = await buyer.member();
   for (const owner of owners) {
     const delivered = [...paidPeriods(trades, buyer, owner), ...buyer.unpaid.filter((lost) => lost.owner === owner)];
-    const kept = delivered.filter(({ offerId }) => hasReceived(participant, String(offerId)));
+    const kept = delivered.filter(({ offerId }) => hasReceived(openHome, String(offerId)));
     const values = kept.flatMap(({ day }) => readingTimes(Number(day))).map((ms) => owner.reading(ms, 's2'));
     const subject = { kind: 'fleet', id: FLEET, machine: owner.name } as const;
     const { series } = await buyer.call('viewer.read', { subject, series: ['2'], from: null, to: null, buckets: 100 });

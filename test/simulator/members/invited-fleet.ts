@@ -179,9 +179,9 @@ export class InvitedFleet {
   }
 
   async #serials(): Promise<Map<Hex, number>> {
-    const { participant } = await this.maker.member();
+    const { openHome } = await this.maker.member();
     const { fleet } = readFleetInvitation(readFileSync(this.#invitation, 'utf8'));
-    const { letters } = await readLetters(participant, FLEET_PSEUDONYM, mailboxOf(fleet));
+    const { letters } = await readLetters(openHome, FLEET_PSEUDONYM, mailboxOf(fleet));
     return new Map(letters.map(({ author, serial }) => [author, serial]));
   }
 

@@ -8,7 +8,7 @@ import { DAY_MS, HOUR_MS, startOfDay, today } from './time.ts';
 
 export const KEEP_DAYS = 15;
 /** The machines send all of these. */
-export const SERIES = Array.from({ length: 12 }, (_, place) => `s${place + 1}`);
+export const SERIES = Array.from({ length: 12 }, (_, index) => `s${index + 1}`);
 /** A feed begins with this many series, and so does the fleet's template. */
 export const FIRST_COLUMNS = 2;
 export const AMPLE_BUDGET = 400n * COIN;

@@ -96,7 +96,7 @@ export class Plant {
 
   async *wrongRows() {
     const rows = (await readTable(this.#table)).sort((left, right) => left.ms - right.ms);
-    const wrong = this.#rows.find((row, place) => !isDeepStrictEqual(row, rows[place])) ?? rows[this.#rows.length];
+    const wrong = this.#rows.find((row, index) => !isDeepStrictEqual(row, rows[index])) ?? rows[this.#rows.length];
     if (wrong !== undefined) yield `the table of ${this.buyer.name} differs at ${JSON.stringify(wrong)}`;
   }
 }

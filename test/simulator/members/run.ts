@@ -43,9 +43,9 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
   while (repeated.length > 0 && chosen.length < days / DAYS_PER_EVENT);
   const [fleetBuyer] = world.buyers;
   const unmet = new Set(fleetEvents);
-  const planned = chosen.map((event, place) => {
+  const planned = chosen.map((event, index) => {
     const picked = random.pick(event.actors(world));
-    const isLastRepeat = place > chosen.indexOf(event) && place === chosen.lastIndexOf(event);
+    const isLastRepeat = index > chosen.indexOf(event) && index === chosen.lastIndexOf(event);
     const actor = isLastRepeat && unmet.has(event) ? fleetBuyer : picked;
     if (actor === fleetBuyer) unmet.delete(event);
     const note = (text: string) => world.story.add(`${actor.name} ${text}`);
@@ -77,8 +77,8 @@ async function playEvents(world: World, plan: Set<Planned>, day: number): Promis
 /** Returns whether a machine has sent readings. */
 async function runMachines(world: World, day: number): Promise<boolean> {
   const { owners } = world;
-  for (const [place, owner] of owners.entries())
-    if ((day - 1) % MACHINE_DAYS === 2 * place && !owner.isMachineDead) owner.backlog.push(day - 1);
+  for (const [index, owner] of owners.entries())
+    if ((day - 1) % MACHINE_DAYS === 2 * index && !owner.isMachineDead) owner.backlog.push(day - 1);
   const receiving = owners.filter(({ isRunning, backlog }) => isRunning && backlog.length > 0);
   for (const owner of receiving) {
     noteDaysAtRisk(world, owner);

@@ -7,7 +7,7 @@ import { decodeSourceContext } from '../../../core/crypto/context.ts';
 import { fileLabelOf } from '../../../core/crypto/file-stream.ts';
 import { decapsulate } from '../../../core/crypto/identity-encryption.ts';
 import { decodeHeader, decodeIdentityKey } from '../../../core/crypto/scheme-encodings.ts';
-import type { Participant } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/participant.ts';
 import { datasetDocument, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { columnsHash } from '../../../core/sharing/listings/delivery.ts';
 import { periodOfSalt } from '../../../core/sharing/listings/period-salt.ts';
@@ -25,22 +25,22 @@ const belongsTo = ({ listingId, datasetId }: GivenShare, dataset: ReadyDataset) 
 /** The share decides what must be sealed, because the fault could be in the dataset's own mark. */
 export async function* unsealedFiles({ owners, folder }: World) {
   for (const owner of owners.filter(({ isRunning }) => isRunning)) {
-    const { participant } = await owner.member();
-    for (const dataset of await participant.records(datasetDocument)) {
+    const { openHome } = await owner.member();
+    for (const dataset of await openHome.records(datasetDocument)) {
       if (dataset.state !== 'ready') continue;
       const share = owner.shares.find((each) => belongsTo(each, dataset));
       if (share === undefined || checked.has(dataset.ciphertextHash)) continue;
       const [file] = globSync(`company-*/proxy-*/ciphertexts/${dataset.ciphertextHash.slice(2)}`, { cwd: folder });
       if (file === undefined) continue;
       checked.add(dataset.ciphertextHash);
-      const isRead = await canBeRead(join(folder, file), dataset, participant);
+      const isRead = await canBeRead(join(folder, file), dataset, openHome);
       if (isRead === share.isSealed) yield `the operator ${isRead ? 'reads' : 'cannot read'} "${dataset.name}" of ${owner.name}`;
     }
   }
 }
 
 /** Uses the key of the dataset's identity, which the authorities can make. */
-async function canBeRead(file: string, dataset: ReadyDataset, { engine, parameters }: Participant): Promise<boolean> {
+async function canBeRead(file: string, dataset: ReadyDataset, { engine, parameters }: OpenHome): Promise<boolean> {
   const context = decodeSourceContext(fromHex(dataset.context));
   const identityKey = decodeIdentityKey(engine, fromHex(dataset.identityKey));
   const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, fromHex(dataset.header)), context) as Uint8Array;

@@ -63,7 +63,7 @@ async function* playGateway(owner: Owner, context: Context): Steps {
   });
 
   const gateway = new Computer(`gateway-${today()}`, world);
-  await gateway.becomeDelegate(await grantOf((await partner.member()).participant, number));
+  await gateway.becomeDelegate(await grantOf((await partner.member()).openHome, number));
   world.gateways.push(gateway);
   note(`delivers to ${gateway.name}`);
   yield* deliver({ ...invited, acceptance: { invitation } }, gateway, context);
@@ -96,7 +96,7 @@ async function* invite(owner: Owner, choice: ShareChoice, context: Context, firs
     owner.call('share.add', { ...choice, fromMs, with: name, path, acceptUnsealed: !isSealed }),
   );
 
-  const { datasetId } = newestListing(await requireListing((await owner.member()).participant, listingId as Hex));
+  const { datasetId } = newestListing(await requireListing((await owner.member()).openHome, listingId as Hex));
   const given: GivenShare = { shareId, listingId: listingId as Hex, datasetId, firstDay, isSealed };
   owner.shares.push(given);
   context.note(`shares its ${kind} with ${name}, ${isSealed ? 'sealed' : 'unsealed'}`);

@@ -23,7 +23,7 @@ function readCsv(path: string): Row[] {
   const titles = names.slice(1).map((name) => name.split(' ')[0]);
   return lines.map(([time = '', ...cells]) => ({
     ms: Date.parse(time),
-    cells: Object.fromEntries(cells.flatMap((cell, place) => (cell === '' ? [] : [[titles[place], Number(cell)]]))),
+    cells: Object.fromEntries(cells.flatMap((cell, index) => (cell === '' ? [] : [[titles[index], Number(cell)]]))),
   }));
 }
 

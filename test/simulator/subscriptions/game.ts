@@ -44,7 +44,7 @@ export function play(seed: number, without?: string): { readonly broken: Invaria
 function judge(scene: Scene, offer: Offer, absent: Map<Offer, boolean[]>): void {
   const isAbsent = absent.get(offer) ?? scene.judges.map(() => !scene.isHonest && scene.chance(0.15));
   absent.set(offer, isAbsent);
-  const votes = scene.judges.flatMap((knows, place) => (isAbsent[place] ? [] : [knows ? passes(offer) : offer.table.isSound]));
+  const votes = scene.judges.flatMap((knows, index) => (isAbsent[index] ? [] : [knows ? passes(offer) : offer.table.isSound]));
   for (const verdict of [true, false])
     if (votes.filter((vote) => vote === verdict).length >= 2) scene.market.end(offer, verdict ? 'paid' : 'at-fault');
 }
@@ -74,7 +74,7 @@ function inspectPaid(scene: Scene, paid: readonly Offer[], { wantsAll, version }
     if (!isInTime || !isListed || words.hasDecoy || !passes(offer)) broken.add('outside');
     if (scene.isLate(table)) broken.add('late');
   }
-  const wanted = Array.from({ length: LAST - FIRST + 1 }, (_, place) => FIRST + place);
+  const wanted = Array.from({ length: LAST - FIRST + 1 }, (_, index) => FIRST + index);
   const isMissed = wanted.some((period) => scene.meets(version, period) && !honest.hasMissed(period) && !periods.has(period));
   if (isHonest && wantsAll && isMissed) broken.add('stuck');
 }

@@ -3,7 +3,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import type { Promised } from '../../../core/sharing/listings/as-listed.ts';
 import {
   acceptedElsewhere,
-  doubtsOf,
+  blockingPurchases,
   limitsOf,
   nextDeadline,
   openOffers,
@@ -12,7 +12,7 @@ import {
   refusal,
   refusalOf,
   requestStep,
-  type Standing,
+  type SubscriptionSnapshot,
 } from '../../../core/sharing/listings/buyer-rules.ts';
 import { FeedBooks, type Limits } from '../../../core/sharing/listings/feed-books.ts';
 import { isCharged, type Offer, passes, type Request, TICK_SECONDS } from './market.ts';
@@ -137,7 +137,7 @@ export class Subscriber {
     this.#pending.push(home.outbox);
   }
 
-  #standing(computer: Computer): Standing {
+  #standing(computer: Computer): SubscriptionSnapshot {
     const { market, without } = this.#scene;
     const { home, books } = computer;
     for (const subject of market.events.slice(computer.eventsRead)) {
@@ -194,7 +194,7 @@ export class Subscriber {
       if (passes(offer) && !scene.fault(0.04)) home.cleared.add(offer.offerId);
     }
     const passed = sold.find((offer) => market.isIn(offer, 'sold') && home.cleared.has(offer.offerId) && passes(offer));
-    if (!scene.isHonest && scene.chance(0.1)) for (const { offerId } of doubtsOf(standing)) this.#acknowledge(home, offerId);
+    if (!scene.isHonest && scene.chance(0.1)) for (const { offerId } of blockingPurchases(standing)) this.#acknowledge(home, offerId);
     // Adopting a version needs the storage nodes, which may be away.
     if (!scene.fault(0.7)) home.version = acceptedElsewhere(standing)?.version ?? home.version;
     const step = requestStep(standing, times);

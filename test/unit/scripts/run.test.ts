@@ -15,7 +15,7 @@ function write(file: string, content: string): void {
 }
 
 /** Runs a command of the checkout. Root may write anywhere, so a reader runs without that right. */
-function run(user: 'owner' | 'reader', ...words: string[]) {
+function run(user: 'owner' | 'reader', ...commandArgs: string[]) {
   if (user === 'reader') spawnSync('chmod', ['-R', 'a-w', folder]);
   const environment = {
     ...process.env,
@@ -25,7 +25,7 @@ function run(user: 'owner' | 'reader', ...words: string[]) {
     XDG_CACHE_HOME: path.join(folder, 'cache'),
   };
   const withoutRights = user === 'reader' && process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override,-dac_read_search'] : [];
-  const [program = '', ...args] = [...withoutRights, process.execPath, 'scripts/run.mjs', ...words];
+  const [program = '', ...args] = [...withoutRights, process.execPath, 'scripts/run.mjs', ...commandArgs];
   return spawnSync(program, args, { cwd: folder, env: environment, encoding: 'utf8' });
 }
 

@@ -33,7 +33,7 @@ import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { chainFailure, namingSilentNodes } from '../chain-failure.ts';
 import { abiOf } from '../contract-artifacts.ts';
-import { asking, findLogs } from '../contract-events.ts';
+import { findLogs, withChainErrors } from '../contract-events.ts';
 import { createEthersChainReader } from '../ethers-chain-reader.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
 import { BuildProgress } from './build-progress.ts';
@@ -53,7 +53,7 @@ import { IndexStore } from './index-store.ts';
 import type { IndexTables } from './index-tables.ts';
 import { QueriedEvents } from './queried-events.ts';
 import { timelineEntry } from './timeline-entry.ts';
-import { unreadBehind, withHashes } from './transaction-hashes.ts';
+import { earlierEventsWithoutHashes, withHashes } from './transaction-hashes.ts';
 import { VerifiedEvents } from './verified-events.ts';
 
 export const indexFileName = 'chain-index.sqlite';
@@ -63,7 +63,7 @@ const LAG_MS = 3000;
 /** For this long after our own transaction, a chain without that transaction's block is refused. */
 const OWN_BLOCK_MS = 60_000;
 /** How long a reader that accepts old data waits for the chain. */
-const PATIENCE_MS = 3000;
+const STALE_READ_WAIT_MS = 3000;
 const EVENTS_AT_ONCE = 1000;
 const BUILD_POLL_MS = 100;
 
@@ -101,7 +101,7 @@ interface Holder {
   hasHistory?(): Promise<boolean>;
 }
 
-interface Reading extends ReadingOptions {
+interface ReadScope extends ReadingOptions {
   /** The state that nested calls of `reading` share. `own` is the block of our latest transaction when the catch-up began. */
   readonly shared: { isOver: boolean; own?: OwnBlock; caughtUp?: Promise<unknown>; waited?: Promise<void> | undefined };
 }
@@ -119,7 +119,7 @@ export class ChainIndex {
   #path: string | null;
   readonly #chain: EventSource;
   readonly #dependent: ChainDependent | undefined;
-  readonly #readings = new AsyncLocalStorage<Reading | undefined>();
+  readonly #readings = new AsyncLocalStorage<ReadScope | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
   readonly #mutex = createQueue();
@@ -228,8 +228,8 @@ export class ChainIndex {
   status(): IndexStatus {
     const { cursor, checkedAtMs } = this.#store.progress;
     const isCurrent = this.#isCurrent && checkedAtMs !== null;
-    const place = { block: cursor?.number ?? null, blockSeconds: cursor?.seconds ?? null };
-    return { ...place, ...this.#evidence, checkedAtMs, isCurrent, trouble: this.#trouble, reading: this.#building?.blocks ?? null };
+    const cursorStatus = { block: cursor?.number ?? null, blockSeconds: cursor?.seconds ?? null };
+    return { ...cursorStatus, ...this.#evidence, checkedAtMs, isCurrent, trouble: this.#trouble, reading: this.#building?.blocks ?? null };
   }
 
   /** Returns a number that changes whenever the events in the index change. */
@@ -241,7 +241,7 @@ export class ChainIndex {
   async timeSeconds(): Promise<bigint> {
     const seconds = this.isReading
       ? await this.read((_, cursor) => cursor.seconds)
-      : await asking(async () => (await this.provider.getBlock('latest'))?.timestamp ?? 0)();
+      : await withChainErrors(async () => (await this.provider.getBlock('latest'))?.timestamp ?? 0)();
     return BigInt(Math.max(seconds, Math.floor(this.#clock.nowMs() / 1000)));
   }
 
@@ -249,7 +249,7 @@ export class ChainIndex {
    * Returns the requests whose JSON description (`words`) matches their hash. `isMatch` is slow, so its results are stored.
    * Pass only lists that are the same for all members. Otherwise the stored results would reveal which requests are the member's.
    */
-  withMatchingWords(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
+  withMatchingDescription(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
     return this.read((tables) =>
       tables.inTransaction(() =>
         requests.filter((request) => {
@@ -361,7 +361,7 @@ export class ChainIndex {
     this.#release();
   }
 
-  get #reading(): Reading | undefined {
+  get #reading(): ReadScope | undefined {
     const reading = this.#readings.getStore();
     return reading?.shared.isOver ? undefined : reading;
   }
@@ -420,7 +420,7 @@ export class ChainIndex {
   async #waitBriefly(caughtUp: Promise<unknown> | undefined): Promise<void> {
     const timer = new AbortController();
     try {
-      const late = delay(PATIENCE_MS, 'late', { signal: timer.signal });
+      const late = delay(STALE_READ_WAIT_MS, 'late', { signal: timer.signal });
       if ((await Promise.race([caughtUp, late])) === 'late') this.#isCurrent = false;
     } catch (error) {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -516,7 +516,7 @@ export class ChainIndex {
    */
   async #completeHistories(store: IndexStore, events: readonly StoredEvent[]): Promise<void> {
     if (!store.progress.skipsUpTo || this.#held.hasHistory === undefined) return;
-    const completed = await withHashes(this.provider.follower, unreadBehind(store.tables, events));
+    const completed = await withHashes(this.provider.follower, earlierEventsWithoutHashes(store.tables, events));
     if (store === this.#store) for (const event of completed) store.tables.replaceEvent(event);
   }
 

@@ -65,28 +65,28 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
       return published;
     }
     case 'Closed': {
-      const request = earlier(tables.request(event.args.requestId));
+      const request = requireIndexed(tables.request(event.args.requestId));
       tables.putRequest({ ...request, deadline: BigInt(atSeconds) });
       return request;
     }
     case 'Offered': {
       const { summaries: _, ...made } = event.args;
-      const { buyer, price, deadline, exclusiveUntil } = earlier(tables.request(made.requestId));
+      const { buyer, price, deadline, exclusiveUntil } = requireIndexed(tables.request(made.requestId));
       tables.putOffer({ market, ...made, buyer, price, state: 'open', dueAt: deadline, blockNumber, atSeconds }, position);
       changeUse(made.datasetId, ({ running }) => ({ running: running + 1, ...(exclusiveUntil !== 0n && { exclusiveUntil: FOREVER }) }));
-      return introduce(tables, 'Published', { ...made, buyer });
+      return linkHistories(tables, 'Published', { ...made, buyer });
     }
     case 'Bought': {
-      const offer = earlier(tables.offer(event.args.offerId));
+      const offer = requireIndexed(tables.offer(event.args.offerId));
       tables.updateOffer({ ...offer, state: 'sold', dueAt: event.args.dueAt });
       changeUse(offer.datasetId, () => ({ sold: true }));
       return offer;
     }
     case 'Ended': {
-      const offer = earlier(tables.offer(event.args.offerId));
+      const offer = requireIndexed(tables.offer(event.args.offerId));
       const { offerId, requestId, datasetId, owner, buyer, price } = offer;
-      const { exclusiveUntil } = earlier(tables.request(requestId));
-      const state = earlier(saleStates[Number(event.args.state)]);
+      const { exclusiveUntil } = requireIndexed(tables.request(requestId));
+      const state = requireIndexed(saleStates[Number(event.args.state)]);
       tables.updateOffer({ ...offer, state, dueAt: BigInt(atSeconds) });
       const exclusive = exclusiveUntil !== 0n && { exclusiveUntil: state === 'paid' ? exclusiveUntil : 0n };
       changeUse(datasetId, ({ running }) => ({ running: running - 1, ...exclusive }));
@@ -110,15 +110,15 @@ function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>)
   if (event.event === 'RequirementPublished') tables.putItem('firstPublisher', event.args.requestId, event.args.publisher);
   if (event.event === 'OfferMade') {
     const { offerId, requestId, datasetId, owner } = event.args;
-    const offer = { offerId, requestId, datasetId, owner, buyer: earlier(tables.item('firstPublisher', requestId)) };
+    const offer = { offerId, requestId, datasetId, owner, buyer: requireIndexed(tables.item('firstPublisher', requestId)) };
     tables.putItem('firstOffer', subjectOf(offerId), offer);
-    return introduce(tables, 'RequirementPublished', offer);
+    return linkHistories(tables, 'RequirementPublished', offer);
   }
   const { args } = event;
   if ('account' in args) return { owner: args.account };
   if ('publisher' in args) return { requestId: args.requestId, buyer: args.publisher };
   if (!('offerId' in args)) return {};
-  const offer = earlier(tables.item('firstOffer', subjectOf(args.offerId)));
+  const offer = requireIndexed(tables.item('firstOffer', subjectOf(args.offerId)));
   if (event.event === 'OfferConfirmed' || event.event === 'OfferClaimed') {
     const { owner, buyer, ...ids } = offer;
     const atSeconds = event.block.seconds;
@@ -128,14 +128,14 @@ function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>)
 }
 
 /** Makes the request's publication part of the owner's history, and the dataset's record part of the buyer's. */
-function introduce(tables: IndexTables, publication: string, offer: OfferSubjects): Subjects {
+function linkHistories(tables: IndexTables, publication: string, offer: OfferSubjects): Subjects {
   tables.shareConcern(offer.requestId, publication, offer.owner);
   tables.shareConcern(offer.requestId, publication, offer.datasetId);
   tables.shareConcern(offer.datasetId, 'DataRecorded', offer.buyer);
   return offer;
 }
 
-function earlier<Item>(item: Item | undefined): Item {
+function requireIndexed<Item>(item: Item | undefined): Item {
   if (item === undefined) throw new IndexDamaged('an event refers to an earlier event that the index lacks');
   return item;
 }

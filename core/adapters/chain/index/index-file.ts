@@ -37,7 +37,7 @@ export function removeIndexFile(path: string): void {
  * file that was copied, or changed by another program, needs the check. `identity` is a hash of the inode number. It is stored in the file,
  * and does not match in a copy. We cannot compare exact modification times, because Windows updates them late.
  */
-function tracesOf(path: string): { wasClosed: boolean; hasCrashed: boolean; identity: number } {
+function inspectLastUse(path: string): { wasClosed: boolean; hasCrashed: boolean; identity: number } {
   const { mtimeMs, ino } = statSync(path, { bigint: true });
   const log = statSync(`${path}-wal`, { throwIfNoEntry: false });
   const hasLog = log !== undefined && log.size > 0;
@@ -57,7 +57,7 @@ export class IndexFile {
   constructor(path: string | null, format: number, schema: string, migration?: string) {
     this.#path = path;
     if (path !== null) closeSync(openSync(path, 'a', 0o600));
-    const { wasClosed = true, hasCrashed = false, identity = 0 } = path === null ? {} : tracesOf(path);
+    const { wasClosed = true, hasCrashed = false, identity = 0 } = path === null ? {} : inspectLastUse(path);
     this.#database = new DatabaseSync(path ?? ':memory:');
     try {
       // A power cut may lose the last transactions, which are fetched again. It cannot leave half of one.

@@ -53,7 +53,7 @@ export class IndexStore {
   /** Whether all stored events belong to `network`. The network may also have markets that are not stored yet. */
   isOf(network: IndexedNetwork): boolean {
     const { source, markets } = this.#progress;
-    return source === sourceOf(network) && markets.every((market, place) => network.markets[place]?.address === market);
+    return source === sourceOf(network) && markets.every((market, index) => network.markets[index]?.address === market);
   }
 
   /** Returns the first of the network's markets whose events are not stored up to the cursor. */

@@ -8,7 +8,7 @@ import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.
 import type { TradeOffer, TradeReader, TradeRequest } from '../../../sharing/trade/market.ts';
 import { jointUse, type Markets } from '../../../sharing/trade/markets.ts';
 import { contractReader } from '../contract-calls.ts';
-import { asking } from '../contract-events.ts';
+import { withChainErrors } from '../contract-events.ts';
 import { finalStateTag } from '../finality.ts';
 import type { ChainIndex } from './chain-index.ts';
 import { unusedDataset } from './event-effects.ts';
@@ -28,20 +28,21 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
   const { provider } = index;
   const stateTag = () => finalStateTag(provider, index.network.chain.confirmations);
   const contract = (address = markets().at(-1) ?? noContract) => contractReader(provider, 'tradeMarket', address);
-  const here = <Item extends { readonly market: Hex }>(item: Item | undefined) => (item && markets().includes(item.market) ? item : null);
-  const request = (requestId: Hex) => index.read((tables) => here(tables.request(requestId)));
-  const offer = (offerId: bigint) => index.read((tables) => here(tables.offer(offerId)));
-  const balanceAt = asking(async (market: Hex, account: Hex) => contract(market)('balanceOf', [account], await stateTag()));
+  const ifInMarkets = <Item extends { readonly market: Hex }>(item: Item | undefined) =>
+    item && markets().includes(item.market) ? item : null;
+  const request = (requestId: Hex) => index.read((tables) => ifInMarkets(tables.request(requestId)));
+  const offer = (offerId: bigint) => index.read((tables) => ifInMarkets(tables.offer(offerId)));
+  const balanceAt = withChainErrors(async (market: Hex, account: Hex) => contract(market)('balanceOf', [account], await stateTag()));
 
   return {
     request: (requestId) => request(requestId).then((found) => found && tradeRequest(found)),
-    requestWords: async (requestId) => (await request(requestId))?.words ?? '',
+    requestDescription: async (requestId) => (await request(requestId))?.words ?? '',
     async requestIds({ buyer } = {}) {
       const { items } = await index.requests({ buyers: buyer && [buyer], markets: markets() });
       return items.map(({ requestId }) => requestId).reverse();
     },
     offer: (offerId) => offer(offerId).then((found) => found && tradeOffer(found)),
-    async offerWords(offerId) {
+    async publishedOffer(offerId) {
       const found = await offer(offerId);
       if (found === null) throw new TypeError('the market has no such offer');
       return { grantHash: found.grantHash, answer: found.answer, words: found.words };
@@ -59,8 +60,8 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
     },
     usageOf: (datasetId) =>
       index.read((tables) => jointUse(markets().map((market) => tables.item('use', datasetId, market) ?? unusedDataset))),
-    isProved: asking(async (summary) => contract()('isProved', [summary], await stateTag())),
-    readingsOf: asking(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
+    isProved: withChainErrors(async (summary) => contract()('isProved', [summary], await stateTag())),
+    readingsOf: withChainErrors(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
     async balanceOf(account) {
       const balances = markets().map((market) => index.remembered(account, `balance ${market}`, () => balanceAt(market, account)));
       return (await Promise.all(balances)).reduce((sum, wei) => sum + wei, 0n);

@@ -116,5 +116,5 @@ function packed(numbers: readonly bigint[]): Hex {
 }
 
 function unpacked(text: Hex): bigint[] {
-  return Array.from({ length: Number(text.slice(0, 4)) }, (_, place) => BigInt(`0x0${text.slice(4 + 64 * place, 68 + 64 * place)}`));
+  return Array.from({ length: Number(text.slice(0, 4)) }, (_, index) => BigInt(`0x0${text.slice(4 + 64 * index, 68 + 64 * index)}`));
 }

@@ -79,7 +79,7 @@ export class SharedTexts {
   /** Like {@link add}, for the field names of an object. */
   addFields(names: readonly string[]): number {
     for (const [key, known] of this.#fields)
-      if (known.length === names.length && known.every((name, place) => name === names[place])) return key;
+      if (known.length === names.length && known.every((name, index) => name === names[index])) return key;
     const key = this.add(names.join());
     this.#fields.set(key, names);
     return key;

@@ -27,7 +27,7 @@ async function fetchHashes<Event extends StoredEvent>(follower: Follower, event:
  * For each offer among `events`, finds the earlier events that published its request and recorded its dataset.
  * Returns those that still lack their hashes.
  */
-export function unreadBehind(tables: IndexTables, events: readonly StoredEvent[]): StoredEvent[] {
+export function earlierEventsWithoutHashes(tables: IndexTables, events: readonly StoredEvent[]): StoredEvent[] {
   const found = new Map<number, StoredEvent>();
   for (const { event, args } of events) {
     if (event !== 'Offered' && event !== 'OfferMade') continue;

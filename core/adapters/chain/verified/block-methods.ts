@@ -5,7 +5,7 @@
 import type { LinkedBlock } from '../../../ledger/chain-verifier.ts';
 import { blockJson, headerJson, logJson, quantity, receiptJson, transactionJson } from '../../../ledger/ethereum-json.ts';
 import { type BlockTag, blockTag, hash, invalidParams, type LogQuery, logQuery } from '../../../ledger/ethereum-params.ts';
-import { type FinalBlock, placedLogs } from '../../../ledger/final-blocks.ts';
+import { type FinalBlock, positionedLogs } from '../../../ledger/final-blocks.ts';
 import { finalBlockOf, logsOf, transactionHashOf } from '../../../ledger/linked-block.ts';
 import { matchesLog } from '../../../ledger/log-filter.ts';
 import type { SignedTransaction, TransactionDecoder } from '../../../ledger/transaction.ts';
@@ -30,7 +30,7 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
   };
   const receiptAt = async (linked: LinkedBlock, index: number) => {
     const final = await withSenders(linked);
-    return receiptJson(final, index, placedLogs(final), (await follower.verifier()).keccak256);
+    return receiptJson(final, index, positionedLogs(final), (await follower.verifier()).keccak256);
   };
 
   return {
@@ -49,14 +49,14 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
     },
     eth_getLogs: ([query]) => allLogs(follower, logQuery.parse(query)),
     eth_getTransactionReceipt: async ([wanted]) => {
-      const place = await follower.placeOf(hash.parse(wanted));
-      return place && receiptAt(place.block, place.index);
+      const location = await follower.placeOf(hash.parse(wanted));
+      return location && receiptAt(location.block, location.index);
     },
     eth_getTransactionByHash: async ([wanted]) => {
-      const place = await follower.locate(hash.parse(wanted));
-      if (place === null) return null;
-      const final = await withSenders(place.block);
-      return transactionJson(final.transactions[place.index] as SignedTransaction, { final, index: place.index });
+      const location = await follower.locate(hash.parse(wanted));
+      if (location === null) return null;
+      const final = await withSenders(location.block);
+      return transactionJson(final.transactions[location.index] as SignedTransaction, { final, index: location.index });
     },
     vouchsafe_validators: async (params) => {
       if (params.length > 0) throw invalidParams('only the current epoch is verified');

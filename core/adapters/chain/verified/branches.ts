@@ -6,7 +6,13 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Block } from '../../../ledger/block.ts';
-import { type Anchor, type CertifiedBytes, type ChainVerifier, requirePlace, VerificationError } from '../../../ledger/chain-verifier.ts';
+import {
+  type Anchor,
+  type CertifiedBytes,
+  type ChainVerifier,
+  requireChainPosition,
+  VerificationError,
+} from '../../../ledger/chain-verifier.ts';
 import { anchorsUpTo, headersBelow } from '../../../ledger/chain-walk.ts';
 import { NodeBehind } from '../chain-failure.ts';
 import { claimedBlock } from './hints.ts';
@@ -53,7 +59,7 @@ export async function verifyBranch(
   // So check the successors' first block, whose parent hash identifies the real one.
   if (previousEnd !== undefined && height > previousEnd.height + 1) {
     const first = await claimedBlock(node, previousEnd.height + 1);
-    requirePlace(verifier.block(first.block).block.header, previousEnd.height + 1);
+    requireChainPosition(verifier.block(first.block).block.header, previousEnd.height + 1);
     verifier.advance(previousEnd, first);
   }
   const ends = anchors.filter((anchor) => anchor.height === anchor.epoch.startHeight);
@@ -86,7 +92,7 @@ export async function hashAtAnchor(verifier: ChainVerifier, { node, start, head,
   }
   const certified = await claimedBlock(node, anchor.height);
   const shown = verifier.block(certified.block);
-  requirePlace(shown.block.header, anchor.height);
+  requireChainPosition(shown.block.header, anchor.height);
   if (shown.hash !== anchor.hash) verifier.certify(anchor.epoch, shown.block.header, certified.certificate);
   return shown.hash;
 }

@@ -18,7 +18,7 @@ import type { NodeLink } from '../node-link.ts';
 import { AnchorMissing, behind, forked, isBehind, noUsableNode } from './failures.ts';
 import { Heads } from './heads.ts';
 import { claimedBlock } from './hints.ts';
-import { findTransaction, type LinkedBatch, linkDown, readBlocks, readReceipts, type TransactionPlace } from './history.ts';
+import { findTransaction, type LinkedBatch, linkDown, readBlocks, readReceipts, type TransactionLocation } from './history.ts';
 import { KnownChain, MARK_EVERY } from './known-chain.ts';
 import { makeNewBlock } from './new-block.ts';
 import { type BlockNode, Nodes, type Outcome, type Search, type Transport } from './nodes.ts';
@@ -147,12 +147,12 @@ export class Follower {
    * Asks the current node which block contains a transaction, and verifies the response.
    * Null does not prove that the transaction is absent, because the node may hide it.
    */
-  placeOf(hash: Hex): Promise<TransactionPlace | null> {
+  placeOf(hash: Hex): Promise<TransactionLocation | null> {
     return this.#ask((node, heads) => findTransaction(heads, node, hash));
   }
 
   /** Like {@link placeOf}, but asks all nodes. */
-  async locate(hash: Hex): Promise<TransactionPlace | null> {
+  async locate(hash: Hex): Promise<TransactionLocation | null> {
     const heads = await this.#ready();
     return this.search((node) => findTransaction(heads, node, hash));
   }

@@ -5,7 +5,13 @@
  */
 import { toHex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
-import { type Anchor, type BlockId, type CertifiedBytes, type ChainVerifier, requirePlace } from '../../../ledger/chain-verifier.ts';
+import {
+  type Anchor,
+  type BlockId,
+  type CertifiedBytes,
+  type ChainVerifier,
+  requireChainPosition,
+} from '../../../ledger/chain-verifier.ts';
 import type { ServiceLog } from '../../http/server/http-service.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { NodeBehind } from '../chain-failure.ts';
@@ -28,7 +34,7 @@ export interface HeadsContext {
 }
 
 /** A block, and the node that sent it. */
-type Shown = Pick<Branch, 'node' | 'certified'>;
+type ReceivedBlock = Pick<Branch, 'node' | 'certified'>;
 
 /** Each instance belongs to one `KnownChain`. After a reset, a new checkpoint or a restore, the `Follower` creates a new instance. */
 export class Heads {
@@ -88,20 +94,20 @@ export class Heads {
   }
 
   /** Throws for a certified block that conflicts with the known chain at `height`. */
-  async refuse(shown: Shown, height: number): Promise<never> {
-    await this.#stopIfForked(shown, height);
+  async refuse(received: ReceivedBlock, height: number): Promise<never> {
+    await this.#stopIfForked(received, height);
     throw new AnchorMissing();
   }
 
   /** Finds a listed node that has the anchor, and returns its block at `height` in the anchor's epoch. */
-  async witness(height = this.chain.anchor.height): Promise<Shown | null> {
+  async witness(height = this.chain.anchor.height): Promise<ReceivedBlock | null> {
     const { anchor } = this.chain;
     const outcome = await this.#context.nodes.search(async (node) => {
       const top = await node.client.certifiedBlock(anchor.height);
       if (top === null || this.#idOf(top).hash !== anchor.hash) return null;
       const certified = height === anchor.height ? top : await claimedBlock(node, height);
       const { header } = this.verifier.block(certified.block).block;
-      requirePlace(header, height);
+      requireChainPosition(header, height);
       if (height > anchor.epoch.startHeight) this.verifier.certify(anchor.epoch, header, certified.certificate);
       return { node, certified };
     });
@@ -163,12 +169,12 @@ export class Heads {
   }
 
   /** A conflict is a fork if a node still serves the anchor. Otherwise the network may have been restored. */
-  async #stopIfForked(shown: Shown, height: number): Promise<void> {
+  async #stopIfForked(received: ReceivedBlock, height: number): Promise<void> {
     const ours = await this.witness();
-    if (ours !== null) this.#stop(height, [ours, shown]);
+    if (ours !== null) this.#stop(height, [ours, received]);
   }
 
-  #stop(height: number, conflicting: readonly Shown[]): never {
+  #stop(height: number, conflicting: readonly ReceivedBlock[]): never {
     const { trust, log } = this.#context;
     if (trust.chain !== this.chain) throw new NodeBehind();
     if (trust.fork === null) {

@@ -13,17 +13,17 @@ const SLOW_MS = 1250;
 /** If the second node is slow too, our own connection may be the cause. We then send no second requests for this long. */
 const PAUSE_MS = 30_000;
 
-interface Choice {
+interface NodeSelector {
   /** Returns the nodes that could replace the current one. */
   others(): NodeLink[];
   switchTo(url: string): void;
 }
 
 export class Hedging {
-  readonly #choice: Choice;
+  readonly #choice: NodeSelector;
   #pausedUntilMs = 0;
 
-  constructor(choice: Choice) {
+  constructor(choice: NodeSelector) {
     this.#choice = choice;
   }
 
@@ -31,11 +31,11 @@ export class Hedging {
    * Settles like `primary`, the request to the current node, unless another node finishes `work` first.
    * That node then becomes the current one.
    */
-  async race<Result>(usual: Promise<Result>, work: (node: NodeLink) => Promise<Result>): Promise<Result> {
+  async race<Result>(primary: Promise<Result>, work: (node: NodeLink) => Promise<Result>): Promise<Result> {
     const second = Promise.withResolvers<{ url: string; result: Result }>();
     const timer = setTimeout(() => void this.#askAnother(work).then((answer) => answer && second.resolve(answer)), SLOW_MS);
     try {
-      const { url, result } = await Promise.race([usual.then((result) => ({ url: null, result })), second.promise]);
+      const { url, result } = await Promise.race([primary.then((result) => ({ url: null, result })), second.promise]);
       if (url !== null) this.#choice.switchTo(url);
       return result;
     } finally {

@@ -10,11 +10,11 @@ import { type CertifiedBytes, type ChainVerifier, VerificationError } from '../.
 import { transactionHashOf } from '../../../ledger/linked-block.ts';
 import type { BlockNode } from './nodes.ts';
 
-const placedSchema = z.object({ blockNumber: z.string().max(15).transform(Number).pipe(z.int().min(1)) });
+const blockNumberSchema = z.object({ blockNumber: z.string().max(15).transform(Number).pipe(z.int().min(1)) });
 
 /** Returns the block that a receipt or a log names. */
-export function hintedHeight(placed: unknown): number {
-  const parsed = placedSchema.safeParse(placed);
+export function hintedHeight(receiptOrLog: unknown): number {
+  const parsed = blockNumberSchema.safeParse(receiptOrLog);
   if (!parsed.success) throw new VerificationError(say`a receipt or an event has no valid block number`);
   return parsed.data.blockNumber;
 }

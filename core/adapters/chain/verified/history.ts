@@ -7,7 +7,13 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { encodeBlock } from '../../../ledger/block.ts';
-import { type BlockId, type LinkedBlock, type LinkedReceipts, requirePlace, VerificationError } from '../../../ledger/chain-verifier.ts';
+import {
+  type BlockId,
+  type LinkedBlock,
+  type LinkedReceipts,
+  requireChainPosition,
+  VerificationError,
+} from '../../../ledger/chain-verifier.ts';
 import { headersBelow } from '../../../ledger/chain-walk.ts';
 import { epochAfter } from '../../../ledger/system-transactions.ts';
 import type { ReceiptBatch } from '../block-client.ts';
@@ -17,7 +23,7 @@ import { claimedBlock, falseReceipt, positionIn, receiptHeight } from './hints.t
 import { MARK_EVERY } from './known-chain.ts';
 import type { BlockNode } from './nodes.ts';
 
-export interface TransactionPlace {
+export interface TransactionLocation {
   readonly block: LinkedBlock;
   readonly index: number;
 }
@@ -41,7 +47,7 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const end = Math.min(to, mark.height);
   const batch = from > end ? null : await node.client.blocks(from, end);
   if (batch === null) throw behind(from - 1, chain.anchor);
-  return (await verified(heads, node, from, { ...batch, earlier: [] })).blocks;
+  return (await verifyBatch(heads, node, from, { ...batch, earlier: [] })).blocks;
 }
 
 /** Returns the first blocks of a range, with as few transactions as the node allows. */
@@ -49,16 +55,16 @@ export async function readReceipts(heads: Heads, node: BlockNode, from: number, 
   const end = Math.min(to, heads.chain.markFrom(from).height);
   const batch = from > end ? null : await node.client.receipts(from, end);
   if (batch === null) throw behind(from - 1, heads.chain.anchor);
-  return verified(heads, node, from, batch);
+  return verifyBatch(heads, node, from, batch);
 }
 
-async function verified(heads: Heads, node: BlockNode, from: number, batch: ReceiptBatch): Promise<LinkedBatch> {
+async function verifyBatch(heads: Heads, node: BlockNode, from: number, batch: ReceiptBatch): Promise<LinkedBatch> {
   const { chain, verifier } = heads;
   const earlier = verifier.linkedReceipts(from, batch.earlier);
   const blocks = verifier.linked(from + earlier.length, batch.blocks);
   const firstWhole = (blocks[0] as LinkedBlock).block;
-  requirePlace(firstWhole.header, from + earlier.length, earlier.at(-1)?.hash);
-  const ids = [...earlier, ...blocks].map(({ hash }, place): BlockId => ({ height: from + place, hash }));
+  requireChainPosition(firstWhole.header, from + earlier.length, earlier.at(-1)?.hash);
+  const ids = [...earlier, ...blocks].map(({ hash }, index): BlockId => ({ height: from + index, hash }));
   const last = blocks.at(-1) as LinkedBlock;
   const { header } = last.block;
   const { epoch } = chain.anchor;
@@ -95,7 +101,7 @@ async function linkIfUnknown(heads: Heads, node: BlockNode, height: number): Pro
  * Returns the verified block and index of a transaction.
  * Returns null if the node shows no receipt, which does not prove that the transaction is absent.
  */
-export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex): Promise<TransactionPlace | null> {
+export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex): Promise<TransactionLocation | null> {
   const { chain, verifier } = heads;
   const { anchor } = chain;
   const height = chain.heightOfTransaction(hash) ?? (await receiptHeight(node, hash));

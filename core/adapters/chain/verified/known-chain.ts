@@ -73,7 +73,7 @@ export class KnownChain {
 
   remember({ height, hash }: BlockId): void {
     if (height % MARK_EVERY === 0) this.#marks.set(height, hash);
-    else keep(this.#hashes, RECENT_HASHES_MAX, height, hash);
+    else addToCache(this.#hashes, RECENT_HASHES_MAX, height, hash);
   }
 
   cachedBlock(height: number): LinkedBlock | undefined {
@@ -85,11 +85,11 @@ export class KnownChain {
   }
 
   rememberTransaction(hash: Hex, height: number): void {
-    keep(this.#transactions, RECENT_TRANSACTIONS_MAX, hash, height);
+    addToCache(this.#transactions, RECENT_TRANSACTIONS_MAX, hash, height);
   }
 
   cache(linked: LinkedBlock): void {
-    keep(this.#blocks, RECENT_BLOCKS_MAX, linked.block.header.height, linked);
+    addToCache(this.#blocks, RECENT_BLOCKS_MAX, linked.block.header.height, linked);
   }
 
   /** Moves the anchor to `head`. `ends` are the last blocks of the epochs that ended on the way. */
@@ -114,7 +114,7 @@ export class KnownChain {
 }
 
 /** Adds an entry to a cache, and evicts the oldest if the cache is full. */
-function keep<Key, Value>(cache: Map<Key, Value>, sizeMax: number, key: Key, value: Value): void {
+function addToCache<Key, Value>(cache: Map<Key, Value>, sizeMax: number, key: Key, value: Value): void {
   cache.set(key, value);
   if (cache.size > sizeMax) cache.delete(cache.keys().next().value as Key);
 }

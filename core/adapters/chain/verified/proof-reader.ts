@@ -90,14 +90,14 @@ export class ProofReader {
   }
 
   /** Fetches and verifies a proof. With `stopsAtOldNode`, returns null at the first node that lacks the method for proofs. */
-  #ask<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>, stopsAtReleased: boolean): Promise<Result | null> {
+  #ask<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>, stopsAtOldNode: boolean): Promise<Result | null> {
     const { follower } = this.#context;
     return follower.ask(async (node, anchor) => {
       let response: unknown;
       try {
         response = await node.call(METHOD, paramsOf(query));
       } catch (error) {
-        if (stopsAtReleased && lacksMethod(error)) return null;
+        if (stopsAtOldNode && lacksMethod(error)) return null;
         throw error;
       }
       const proof = parseProof(response);

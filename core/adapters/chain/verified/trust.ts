@@ -12,7 +12,7 @@ import type { Fork, Liar, TrustStore } from './trust-store.ts';
 
 const SAVE_EVERY_MS = 60_000;
 const AVOIDED_MS = 600_000;
-const NAMED_MS = 86_400_000;
+const REPORTED_MS = 86_400_000;
 const REASON_LENGTH_MAX = 300;
 
 const shared = new WeakMap<TrustStore, Trust>();
@@ -67,7 +67,7 @@ export class Trust {
   }
 
   get liars(): Liar[] {
-    return this.#liars.filter(({ atMs }) => isRecent(this.#clock, atMs, NAMED_MS));
+    return this.#liars.filter(({ atMs }) => isRecent(this.#clock, atMs, REPORTED_MS));
   }
 
   avoids(url: string): boolean {

@@ -38,7 +38,7 @@ interface Listed {
 }
 
 const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
-const placed = (series: readonly Series[]) =>
+const withPositions = (series: readonly Series[]) =>
   series.filter(({ kind }) => kind !== 'time').map(({ title, unit, kind }, index) => ({ title, unit, kind, position: index + 1 }));
 
 /**
@@ -46,8 +46,8 @@ const placed = (series: readonly Series[]) =>
  * Empty columns are not added, because their kind and unit are unknown.
  */
 export async function widened(held: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
-  const columns = new Map([...held, ...placed(listed)].map((column) => [keyOf(column), column]));
-  for (const column of placed(table.columns))
+  const columns = new Map([...held, ...withPositions(listed)].map((column) => [keyOf(column), column]));
+  for (const column of withPositions(table.columns))
     if (!columns.has(keyOf(column)) && !(await isSilent(table, column.position))) columns.set(keyOf(column), column);
   if (columns.size >= COLUMNS_MAX) throw tooManyColumns();
   return [...columns.values()];
@@ -58,8 +58,8 @@ export async function widened(held: readonly HeldColumn[], listed: readonly Seri
  * This is needed because the usual check of a delivery does not compare the columns' kinds.
  */
 export async function misfitColumn(listed: readonly ListedSeries[], table: Table): Promise<string | null> {
-  const required = placed(requiredColumns(listed)).length;
-  for (const column of placed(listed)) {
+  const required = withPositions(requiredColumns(listed)).length;
+  for (const column of withPositions(listed)) {
     const { position, title } = column;
     const found = table.columns[position];
     if (found === undefined && position > required) break;
@@ -70,7 +70,7 @@ export async function misfitColumn(listed: readonly ListedSeries[], table: Table
 
 /** Adds the columns of a fleet that the table lacks. No delivery changes them. */
 export function fleetColumns(held: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
-  const wanted = [MACHINE_COLUMN, ...placed(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
+  const wanted = [MACHINE_COLUMN, ...withPositions(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
   return [...new Map([...held, ...wanted].map((column) => [keyOf(column), column])).values()];
 }
 
@@ -86,7 +86,7 @@ export async function assertFits({ columns }: Listed, machine: string | undefine
 /** Returns a delivery with its time in microseconds of UTC, followed by `columns`. A column that the delivery lacks is empty. */
 export function fitted(table: Table, columns: readonly HeldColumn[], { machine, check }: Labels = {}): BlockTable {
   const labels = { [MACHINE_COLUMN.title]: machine, [RESULT_COLUMN.title]: check?.result, [REASON_COLUMN.title]: check?.reason };
-  const delivered = new Set(placed(table.columns).map(keyOf));
+  const delivered = new Set(withPositions(table.columns).map(keyOf));
   const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
   const micros = powerOfTen(MICROSECONDS);

@@ -81,7 +81,7 @@ async function withGrowing<Result>(
   assert(target.fleet === undefined || !isCsvPath(path), 'a fleet has a Delta table');
   const bucket = target.bucket && new (await import('./bucket-store.ts')).BucketStore(path, target.bucket, signal);
   try {
-    if (bucket === null) await requirePlace(path, purpose === 'write' || purpose === 'choose');
+    if (bucket === null) await requireUsablePath(path, purpose === 'write' || purpose === 'choose');
     else if (purpose === 'choose') await bucket.requireConditionalWrites();
     if (isCsvPath(path)) return await work(await (await import('./csv-file.ts')).openCsvFile(target));
     const { withDeltaTable } = await import('./delta-opening.ts');
@@ -93,7 +93,7 @@ async function withGrowing<Result>(
   }
 }
 
-async function requirePlace(path: string, writes: boolean): Promise<void> {
+async function requireUsablePath(path: string, writes: boolean): Promise<void> {
   const isCsv = isCsvPath(path);
   const found = await stat(path).catch(() => null); // the next step reports a path that cannot be examined
   if (found !== null && !(isCsv ? found.isFile() : found.isDirectory())) throw holdsOtherData(path);

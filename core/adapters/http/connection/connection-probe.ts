@@ -32,7 +32,7 @@ export interface ProbeOptions {
   readonly timeoutMs: number;
 }
 
-interface Answer {
+interface ProbeResponse {
   readonly status: number;
   readonly isJson: boolean;
   /** The host's clock. NaN if the answer has no date. */
@@ -46,14 +46,14 @@ const outdatedCertificate = /^CERT_(?:NOT_YET_VALID|HAS_EXPIRED)$/;
 
 /** Returns the problem with the connection, or null if there is none. */
 export async function probeConnection(host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault | null> {
-  const answer = await ask(host, options);
-  if (answer instanceof Error) return faultOfError(answer, host, options);
+  const response = await sendProbe(host, options);
+  if (response instanceof Error) return faultOfError(response, host, options);
   if (!host.isService) return null;
-  return answer.isJson ? clockFault(answer, options.clock) : faultOfOtherAnswer(answer, host);
+  return response.isJson ? clockFault(response, options.clock) : faultOfForeignResponse(response, host);
 }
 
 /** Sends the probe over a new connection, because a firewall may block new connections while existing ones still work. */
-async function ask(destination: Destination, { signal, timeoutMs }: ProbeOptions): Promise<Answer | Error> {
+async function sendProbe(destination: Destination, { signal, timeoutMs }: ProbeOptions): Promise<ProbeResponse | Error> {
   const agent = newAgent(destination);
   try {
     const limited = AbortSignal.any([signal, responseTimeout(timeoutMs)]);
@@ -82,7 +82,7 @@ async function faultOfError(error: NodeJS.ErrnoException, host: ProbedHost, opti
   const fault = connectionFault(error);
   if (fault === null) return faultOfSilence(error, new URL(host.url), options);
   if (!isUnknownIssuer(error) && !outdatedCertificate.test(error.code ?? '')) return fault;
-  const unchecked = await ask({ url: host.url, acceptsAnyCertificate: true }, options);
+  const unchecked = await sendProbe({ url: host.url, acceptsAnyCertificate: true }, options);
   if (unchecked instanceof Error) return fault;
   if (!isUnknownIssuer(error)) return clockFault(unchecked, options.clock) ?? fault;
   if (unchecked.issuer !== authorityName) return inspectionFault(unchecked);
@@ -121,12 +121,12 @@ function isKnownName(name: string, signal: AbortSignal): Promise<boolean> {
 }
 
 /** Explains a response that has a trusted certificate, but does not come from one of our services. */
-function faultOfOtherAnswer(answer: Answer, { url, authority }: ProbedHost): ConnectionFault {
-  const { status, issuer } = answer;
+function faultOfForeignResponse(response: ProbeResponse, { url, authority }: ProbedHost): ConnectionFault {
+  const { status, issuer } = response;
   // An inspecting proxy that this computer trusts refuses the network's own certificate, and sends its error page.
   const isInspected = authority?.host === new URL(url).hostname && issuer !== null && issuer !== authorityName;
   // A reverse proxy before the node answers 502 while the node is down.
-  if (isInspected && status !== 502) return inspectionFault(answer);
+  if (isInspected && status !== 502) return inspectionFault(response);
   if (status >= 500 || status === 404)
     return {
       cause: 'server',
@@ -140,7 +140,7 @@ function faultOfOtherAnswer(answer: Answer, { url, authority }: ProbedHost): Con
   };
 }
 
-function inspectionFault({ issuer }: Answer): ConnectionFault {
+function inspectionFault({ issuer }: ProbeResponse): ConnectionFault {
   return {
     cause: 'inspected-tls',
     reason: say`the certificate comes from “${issuer ?? '?'}”, so something on the way inspects encrypted connections`,
@@ -148,7 +148,7 @@ function inspectionFault({ issuer }: Answer): ConnectionFault {
   };
 }
 
-function clockFault({ dateMs }: Answer, clock: Clock): ConnectionFault | null {
+function clockFault({ dateMs }: ProbeResponse, clock: Clock): ConnectionFault | null {
   const nowMs = clock.nowMs();
   if (Number.isNaN(dateMs) || Math.abs(nowMs - dateMs) <= signatureWindowMs) return null;
   return {

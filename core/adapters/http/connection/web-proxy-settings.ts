@@ -94,10 +94,10 @@ function systemSettings(): Promise<WebProxySettings> {
   const system = systems[process.platform];
   if (system === undefined) return Promise.resolve(none);
   if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
-    const [program, ...words] = system.command;
+    const [program, ...args] = system.command;
     // We ignore errors. If the command is not installed, the output is empty, and we treat empty output as "no proxy".
     const printed = new Promise<string>((resolve) =>
-      execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
+      execFile(program, args, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );
     last = { atMs: systemClock.nowMs(), settings: printed.then((text) => ({ ...system.read(text), hasScript: system.script.test(text) })) };
   }

@@ -7,7 +7,7 @@ import type { Entry } from 'yauzl';
 import { say } from '../../../base/sentence.ts';
 import { notATable } from '../../../dataset/import/refusals.ts';
 import { decodingFailure, unsupported, wrongChecksum } from '../format-refusals.ts';
-import { type InputPlace, openBytes } from '../input-bytes.ts';
+import { type InputLocation, openBytes } from '../input-bytes.ts';
 import { isZipBomb, Zip } from '../zip.ts';
 
 /** This size limit applies to each part that is kept in memory. */
@@ -29,8 +29,8 @@ export interface Relationship {
   readonly part: string;
 }
 
-export async function withArchive<Result>(place: InputPlace, work: (archive: Archive) => Promise<Result>): Promise<Result> {
-  const file = await openBytes(place);
+export async function withArchive<Result>(input: InputLocation, work: (archive: Archive) => Promise<Result>): Promise<Result> {
+  const file = await openBytes(input);
   try {
     const zip = await Zip.open(file).catch(damaged);
     return await work(new Archive(zip, await entriesOf(zip).catch(damaged)));

@@ -44,7 +44,7 @@ const builtIn = new Map(
 
 /** The words that stand for the thousands, millions or billions which a format divides by, as in `1.5K`. */
 const multipliers = ['k|K|T|Tsd\\.?|thousands?|千', 'M|MM|m|mn|Mio\\.?|millions?|百万', 'B|bn|G|Mrd\\.?|billions?'].map(
-  (words) => new RegExp(`^(?:${words})(?=$| |\\p{Sc}|EUR|USD|CHF)`, 'u'),
+  (texts) => new RegExp(`^(?:${texts})(?=$| |\\p{Sc}|EUR|USD|CHF)`, 'u'),
 );
 
 export function builtInFormat(id: number): CellFormat {
@@ -114,10 +114,10 @@ function numberFormat(tokens: readonly Token[], code: string): NumberFormat {
   // A format such as `1.5K` only abbreviates the number, so the stored value is the right one.
   if (multiplier !== undefined && (isSplit || multiplier.test(after)))
     return { ...general, ...unitOrLabel(before, after.replace(multiplier, '').trim()) };
-  const words = unitOrLabel(before, after);
-  const isPadded = digits[0]?.type === 'ZERO' && digits.length > 1 && words.unit === '';
+  const texts = unitOrLabel(before, after);
+  const isPadded = digits[0]?.type === 'ZERO' && digits.length > 1 && texts.unit === '';
   const isIdentifier = (isSplit || isPadded) && !isFraction && !has('SCALE', 'POINT', 'EXP', 'GROUP') && isValidFormat(code);
-  return { ...general, power: -3 * commas, ...words, pattern: isIdentifier ? code : null };
+  return { ...general, power: -3 * commas, ...texts, pattern: isIdentifier ? code : null };
 }
 
 /** Removes the signs and brackets that mark a number as positive or negative, and the brackets around a unit. */

@@ -37,7 +37,7 @@ export async function readSheet(
   part: string,
   notes: SheetNotes,
   sink: (cells: readonly Cell[], line: number) => void,
-  most: number,
+  rowsMax: number,
   onRead?: SourceFile['onRead'],
 ): Promise<void> {
   let rows = 0;
@@ -72,14 +72,14 @@ export async function readSheet(
       cell.value = cell.type === 'str' || cell.type === 'inlineStr' ? cell.value : cell.value.trim();
       cell = null;
     } else if (tag === 'row' && cells !== null) {
-      if (rows++ < most) sink(cells, line);
+      if (rows++ < rowsMax) sink(cells, line);
       cells = null;
     }
   };
   const size = archive.sizeOf(part);
   await archive.read(part, { open, text, close }, (bytesRead) => {
     onRead?.(bytesRead, size);
-    return rows >= most;
+    return rows >= rowsMax;
   });
 }
 

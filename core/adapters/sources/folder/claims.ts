@@ -79,9 +79,9 @@ export class Claims {
   unnamed(): { readonly series: string; readonly owner: string }[] {
     return [...Map.groupBy(this.#byName.values(), ({ column }) => column).values()].flatMap((claims) => {
       const keys = [...new Set(claims.flatMap((claim) => claim.keys))];
-      const telling = keys.filter((key) => claims.some(({ name, labels }) => labels[key] && name.includes(labels[key])));
+      const keysInNames = keys.filter((key) => claims.some(({ name, labels }) => labels[key] && name.includes(labels[key])));
       return claims.flatMap(({ name, labels }) => {
-        const owner = telling.flatMap((key) => (name.includes(labels[key] ?? '') ? [] : labels[key])).join(' ');
+        const owner = keysInNames.flatMap((key) => (name.includes(labels[key] ?? '') ? [] : labels[key])).join(' ');
         return owner === '' ? [] : { series: name, owner };
       });
     });
@@ -125,8 +125,10 @@ export class Claims {
   #freeName(claim: Claim, plain: string, taken: ReadonlySet<string>): string {
     const isFree = (name: string) => !taken.has(name) && !this.isInherited(name) && !contradicts(claim, this.#byName.get(name));
     if (!claim.keys.includes(FILE) && isFree(plain)) return plain;
-    const words = claim.keys.map((key) => (/^\d+$/.test(claim.labels[key] ?? '') ? `${key} ${claim.labels[key]}` : claim.labels[key]));
-    const full = [...words, isValueName(claim.column) ? '' : claim.column].join(' ').replace(/\s+/g, ' ').trim() || plain;
+    const labelValues = claim.keys.map((key) =>
+      /^\d+$/.test(claim.labels[key] ?? '') ? `${key} ${claim.labels[key]}` : claim.labels[key],
+    );
+    const full = [...labelValues, isValueName(claim.column) ? '' : claim.column].join(' ').replace(/\s+/g, ' ').trim() || plain;
     let name = full;
     for (let count = 2; !isFree(name); count++) name = `${full} (${count})`;
     return name;

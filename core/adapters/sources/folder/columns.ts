@@ -70,7 +70,7 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
  * Drops a unit that the importer has only inferred if the existing series has no unit.
  * Otherwise the journal would reject the readings for their different unit.
  */
-export function continuing(column: Column, register: SeriesRegister): Column {
+export function matchStoredUnit(column: Column, register: SeriesRegister): Column {
   const isBare = column.isUnitInferred && register.get(register.targetOf(column.series.name))?.unit === null;
   return isBare ? { ...column, series: { ...column.series, unit: null } } : column;
 }
@@ -101,9 +101,9 @@ export async function eachValue({ source, plan, series }: Recipe, columns: reado
     if (line <= firstLine) return;
     visitor.onLine?.(line);
     const cells = gaps.apply(written);
-    for (const [place, sensor] of sensorsIn(cells).entries()) {
+    for (const [index, sensor] of sensorsIn(cells).entries()) {
       // The importer lists no series for a machine's column that has only bad values.
-      const position = plan.series?.values?.[place];
+      const position = plan.series?.values?.[index];
       if (position !== undefined && sensor !== null && cells[position] !== written[position] && line > lastLine && !series.has(sensor))
         visitor.onBad?.(sensorNames(plan, [sensor]).join());
       for (const column of bySensor.get(sensor) ?? []) {

@@ -16,7 +16,7 @@ import { KeyedFile, randomKey } from '../../system/keyed-file.ts';
 import { copyLines } from './copy.ts';
 import type { Folder } from './history.ts';
 import type { FileMark } from './marks.ts';
-import { takeTable } from './table.ts';
+import { ingestTable } from './table.ts';
 
 interface FolderFile {
   readonly path: string;
@@ -32,21 +32,21 @@ export interface Refusal {
 }
 
 /** Stores the file's new readings, and returns the reasons for anything that was not read. @throws AppError `JOURNAL_*`, `DISK_*` */
-export async function takeFile(folder: Folder, { path, version, splits, isWhole }: FolderFile): Promise<Refusal[]> {
+export async function ingestFile(folder: Folder, { path, version, splits, isWhole }: FolderFile): Promise<Refusal[]> {
   const { context, marks } = folder;
   const name = basename(path);
   // The importer reads a file several times, so it gets an encrypted copy that does not grow.
-  const copy = { path: join(context.place.folder, `.copy${partialSuffix}`), key: randomKey(), name };
+  const copy = { path: join(context.location.folder, `.copy${partialSuffix}`), key: randomKey(), name };
   try {
     await rm(copy.path, { force: true });
     const target = await KeyedFile.create(copy.path, copy.key);
     const { hasGrown, ...copied } = await copyLines(path, isWhole, marks.get(name), target).finally(() => target.close());
     if (copied.length === 0) return await refuseFile(folder, path);
     const after = { ...copied, version, splits };
-    if (!isNamedAsArchive(name)) return await take(folder, name, copy, after, hasGrown);
+    if (!isNamedAsArchive(name)) return await ingestIfChanged(folder, name, copy, after, hasGrown);
     const refusals: Refusal[] = [];
     for (const member of (await unpacked(copy)).files)
-      refusals.push(...(await take(folder, `${name}/${member.name}`, member, after, false)));
+      refusals.push(...(await ingestIfChanged(folder, `${name}/${member.name}`, member, after, false)));
     if (refusals.length === 0) marks.set(name, { ...after, line: 0 });
     return refusals;
   } catch (error) {
@@ -68,7 +68,13 @@ export async function refuseFile(folder: Folder, path: string): Promise<Refusal[
   );
 }
 
-async function take(folder: Folder, name: string, file: InputFile, after: Omit<FileMark, 'line'>, hasGrown: boolean): Promise<Refusal[]> {
+async function ingestIfChanged(
+  folder: Folder,
+  name: string,
+  file: InputFile,
+  after: Omit<FileMark, 'line'>,
+  hasGrown: boolean,
+): Promise<Refusal[]> {
   const mark = folder.marks.get(name);
   const isSame = mark?.sha256 === after.sha256;
   if (isSame && mark.version !== '' && mark.splits === after.splits) {
@@ -76,7 +82,7 @@ async function take(folder: Folder, name: string, file: InputFile, after: Omit<F
     return [];
   }
   try {
-    return (await takeTable(folder, { name, file, before: hasGrown || isSame ? mark : undefined, after })) ? [] : [{ name, error: null }];
+    return (await ingestTable(folder, { name, file, before: hasGrown || isSame ? mark : undefined, after })) ? [] : [{ name, error: null }];
   } catch (error) {
     if (!isAppError(error, 'DATASET_EMPTY')) return [refusalOf(folder, name, error)];
     // An empty table is not an error. The file of an idle day has no rows, and a logger's new file has none at first.

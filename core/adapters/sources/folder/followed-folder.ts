@@ -13,8 +13,8 @@ import { isReadable } from '../../import/folder-listing.ts';
 import { Journal } from '../../journal/journal-reader.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
-import { type Refusal, refuseFile, takeFile } from './file.ts';
-import { type Folder, isHeld } from './history.ts';
+import { ingestFile, type Refusal, refuseFile } from './file.ts';
+import { type Folder, hasFixedKind } from './history.ts';
 import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
 
@@ -37,9 +37,9 @@ export class FollowedFolder {
   #hasNews = true;
 
   static async open(context: SourceContext): Promise<FollowedFolder> {
-    const marks = new Marks(context.place);
+    const marks = new Marks(context.location);
     await marks.load();
-    return new FollowedFolder({ context, marks, reader: new Journal(context.place) });
+    return new FollowedFolder({ context, marks, reader: new Journal(context.location) });
   }
 
   constructor(folder: Folder) {
@@ -61,7 +61,7 @@ export class FollowedFolder {
     const { answers } = context.journal.series;
     const choices = JSON.stringify([presets, answers]);
     const isReset = ({ error }: Refusal) =>
-      isAppError(error, 'SOURCE_SERIES_CHANGED') && !isHeld(context.journal.series, String(error.data.series));
+      isAppError(error, 'SOURCE_SERIES_CHANGED') && !hasFixedKind(context.journal.series, String(error.data.series));
     for (const refused of this.#refused.values()) if (choices !== this.#choices || refused.refusals.some(isReset)) refused.untilMs = 0;
     this.#choices = choices;
     const splitAnswers = answers.filter(({ answer }) => answer === 'split');
@@ -76,7 +76,7 @@ export class FollowedFolder {
       context.journal.requireRoom();
       const path = join(address, name);
       const refusals = await (isReadable(name)
-        ? takeFile(this.#folder, { path, version, splits, isWhole })
+        ? ingestFile(this.#folder, { path, version, splits, isWhole })
         : refuseFile(this.#folder, path));
       if (refusals.length === 0) this.#refused.delete(name);
       else this.#refused.set(name, { version, refusals, untilMs: performance.now() + RETRY_MS });

@@ -69,9 +69,9 @@ async function beginsAtOtherLevel(recipe: Recipe, columns: readonly Column[], { 
   const firstValues = new Map<string, ReadingValue>();
   await eachValue(recipe, columns, { onValue: ({ name }, _time, value) => firstValues.set(name, firstValues.get(name) ?? value) });
   const stored = await reader.read(names, Math.floor(Math.max(last.fromMs, last.toMs - LEVEL_ROWS * last.stepMs)), last.toMs + 1);
-  return names.some((name, place) => {
+  return names.some((name, index) => {
     const value = firstValues.get(name);
-    const numbers = stored[place]?.values.filter((each) => typeof each === 'number').toSorted((left, right) => left - right) ?? [];
+    const numbers = stored[index]?.values.filter((each) => typeof each === 'number').toSorted((left, right) => left - right) ?? [];
     const [least] = numbers;
     return typeof value === 'number' && least !== undefined && isOtherLevel(value, { least, greatest: numbers.at(-1) ?? least });
   });
@@ -111,7 +111,7 @@ export function fromStart(columns: readonly Column[]): Column[] {
 export async function requireSameKinds(register: SeriesRegister, recipe: Recipe, columns: readonly Column[]): Promise<void> {
   const isRefused = ({ series, kind }: Column) => {
     const target = register.targetOf(series.name);
-    return isHeld(register, target) && !register.isAccepted('other-kind', target) && register.admit(series, kind) === 'other-kind';
+    return hasFixedKind(register, target) && !register.isAccepted('other-kind', target) && register.admit(series, kind) === 'other-kind';
   };
   const refused = columns.filter(isRefused);
   if (refused.length === 0) return;
@@ -123,7 +123,7 @@ export async function requireSameKinds(register: SeriesRegister, recipe: Recipe,
 }
 
 /** Whether the journal or a feed still fixes the type and unit of a series. */
-export function isHeld(register: SeriesRegister, series: string): boolean {
+export function hasFixedKind(register: SeriesRegister, series: string): boolean {
   return register.get(series) !== undefined || register.isSold(series);
 }
 

@@ -110,8 +110,8 @@ function namesIn(recipe: Recipe, register: SeriesRegister): string[] {
 async function presetOf(file: InputFile, presets: readonly Preset[], marks: Marks): Promise<Preset | undefined> {
   if (presets.length === 0) return undefined;
   const header = await readHeader(file);
-  const own = subjectOf(file.name);
-  const wasUsed = ({ name }: Preset) => marks.filesWith(({ subject, preset }) => subject === own && preset === name).length > 0;
+  const ownSubject = subjectOf(file.name);
+  const wasUsed = ({ name }: Preset) => marks.filesWith(({ subject, preset }) => subject === ownSubject && preset === name).length > 0;
   return presetFor(presets, header) ?? presets.findLast((each) => fitsWider(each, header) && wasUsed(each));
 }
 
@@ -169,11 +169,11 @@ class Attempt {
  * Applies the quality codes of OPC Classic if earlier files with the same subject (name without dates) used them.
  * A day's file may begin with bad values only, and then does not show what its codes mean.
  */
-async function withKnownCodes(attempt: Attempt, marks: Marks, own: string): Promise<Attempt> {
+async function withKnownCodes(attempt: Attempt, marks: Marks, ownSubject: string): Promise<Attempt> {
   const unsure = attempt.reading.recipe.plan.qualities.filter(({ scheme }) => scheme !== 'classic').map(attempt.nameOf);
   if (
     unsure.length === 0 ||
-    marks.filesWith(({ classic, subject }) => subject === own && unsure.some((name) => classic.includes(name))).length === 0
+    marks.filesWith(({ classic, subject }) => subject === ownSubject && unsure.some((name) => classic.includes(name))).length === 0
   )
     return attempt;
   const codes = Object.fromEntries([...CLASSIC_BAD].map((code) => [code, 'bad' as const]));

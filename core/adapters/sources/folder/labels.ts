@@ -106,7 +106,7 @@ export function measuredIn(recipe: Recipe): number[] {
 export function stepsIn({ labels, layout }: Plan): string[] {
   const rows = layout.sample.slice(0, SAMPLE_ROWS);
   const isStep = ({ column, mayCount }: LabelColumn) => {
-    const runs = rows.map((row) => row[column]).filter((cell, place, cells) => place === 0 || cell !== cells[place - 1]);
+    const runs = rows.map((row) => row[column]).filter((cell, index, cells) => index === 0 || cell !== cells[index - 1]);
     return mayCount && runs.length >= STEPS_MIN && new Set(runs).size === runs.length && rows.length >= 2 * runs.length;
   };
   return labels.filter(isStep).map(({ column }) => optionName(layout, column));

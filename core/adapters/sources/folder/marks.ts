@@ -7,7 +7,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Notation } from '../../import/notation.ts';
-import type { JournalPlace } from '../../journal/segment.ts';
+import type { JournalLocation } from '../../journal/segment.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../system/keyed-file.ts';
 
@@ -51,7 +51,7 @@ export interface FileMark {
 }
 
 export class Marks {
-  readonly #place: JournalPlace;
+  readonly #location: JournalLocation;
   readonly #marks = new Map<string, FileMark>();
   /**
    * Interns the lists of series, because thousands of files share a few lists.
@@ -60,8 +60,8 @@ export class Marks {
   readonly #lists = new Map<string, readonly string[]>();
   #isChanged = false;
 
-  constructor(place: JournalPlace) {
-    this.#place = place;
+  constructor(location: JournalLocation) {
+    this.#location = location;
   }
 
   async load(): Promise<void> {
@@ -70,7 +70,7 @@ export class Marks {
       if (error.code !== 'ENOENT') throw error;
       return undefined;
     });
-    const plain = sealed && openBytes(this.#place.key, sealed);
+    const plain = sealed && openBytes(this.#location.key, sealed);
     if (!plain) return;
     const lists: unknown[] = [];
     const entries = JSON.parse(Buffer.from(plain).toString(), (key, value) => {
@@ -92,7 +92,7 @@ export class Marks {
       return value;
     });
     for (const [key, list] of this.#lists) if (!numbers.has(list)) this.#lists.delete(key);
-    await writeFileAtomically(this.#path, sealBytes(this.#place.key, Buffer.from(text)));
+    await writeFileAtomically(this.#path, sealBytes(this.#location.key, Buffer.from(text)));
     this.#isChanged = false;
   }
 
@@ -125,7 +125,7 @@ export class Marks {
   }
 
   get #path(): string {
-    return join(this.#place.folder, 'files');
+    return join(this.#location.folder, 'files');
   }
 
   #shared(series: readonly string[]): readonly string[] {

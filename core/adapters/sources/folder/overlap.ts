@@ -64,14 +64,14 @@ export async function compare(
     if (isAppError(error, 'JOURNAL_STRETCH_TOO_LARGE')) return 'differs';
     throw error;
   }
-  const stored = new Map(shared.map((name, place) => [name, read[place]]));
+  const stored = new Map(shared.map((name, index) => [name, read[index]]));
   const dueNs = BigInt(Math.floor(DUE_SHARE * stepMs * 1e6));
   const counts = { same: 0, other: 0, between: 0, outside: 0 };
   await eachValue(recipe, columns, {
     onValue({ name }, time, value) {
       const readings = stored.get(name);
       if (time === null || readings === undefined) counts.outside++;
-      else counts[placeAmong(readings, BigInt(time.seconds) * 1_000_000_000n + BigInt(time.nanos), value, dueNs)]++;
+      else counts[classifyReading(readings, BigInt(time.seconds) * 1_000_000_000n + BigInt(time.nanos), value, dueNs)]++;
     },
   });
   // If both files are already stored, a conflict shows as more readings in the journal than this file has for that time.
@@ -86,7 +86,7 @@ export async function compare(
   return counts.same > 0 && counts.between + counts.outside === 0 ? 'repeats' : 'fits';
 }
 
-function placeAmong({ timesNs, values }: SeriesReadings, ns: bigint, value: ReadingValue, dueNs: bigint) {
+function classifyReading({ timesNs, values }: SeriesReadings, ns: bigint, value: ReadingValue, dueNs: bigint) {
   let low = 0;
   for (let high = timesNs.length; low < high; ) {
     const middle = (low + high) >>> 1;

@@ -23,7 +23,7 @@ export const source: SourceKind = {
   },
 
   async start(context) {
-    await clearPartialFiles(context.place.folder);
+    await clearPartialFiles(context.location.folder);
     const { FollowedFolder } = await import('./followed-folder.ts');
     void follow(await FollowedFolder.open(context));
   },

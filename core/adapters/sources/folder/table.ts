@@ -14,7 +14,7 @@ import type { InputFile } from '../../import/input-file.ts';
 import { isOtherNotation, notationOf, requireNotation } from '../../import/notation.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
-import { type Column, continuing, eachValue, msOf } from './columns.ts';
+import { type Column, eachValue, matchStoredUnit, msOf } from './columns.ts';
 import { countBad, earlierNotation, type Folder, fromStart, otherMachineIn, requireSameKinds } from './history.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import { stepsIn } from './labels.ts';
@@ -38,7 +38,7 @@ interface Table {
  * Stores the table's new rows. Returns false if the owner must answer a question first.
  * @throws AppError of {@link inspect}, and the journal's errors
  */
-export async function takeTable(folder: Folder, table: Table): Promise<boolean> {
+export async function ingestTable(folder: Folder, table: Table): Promise<boolean> {
   const { context, marks } = folder;
   const { journal } = context;
   const { name, before, after } = table;
@@ -46,13 +46,13 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
   const inspection = await inspect(context, table.file, claims, marks);
   const { reading, isInherited } = inspection;
   const { recipe } = reading;
-  const placeAs = (subject: string) => placed(folder, table, inspection, claims, subject);
-  let place = await placeAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
+  const assignAs = (subject: string) => assignSeries(folder, table, inspection, claims, subject);
+  let assignment = await assignAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
   // The owner has said that this file is from another sensor, although its name differs only in a date.
   // So its full name must identify its series.
-  if (place.outcome === 'differs' && journal.series.isSplit(name) && marks.get(name) === undefined)
-    place = await placeAs(withoutEnding(table.file.name));
-  const { columns, stretch, outcome, rival, newlyBad } = place;
+  if (assignment.outcome === 'differs' && journal.series.isSplit(name) && marks.get(name) === undefined)
+    assignment = await assignAs(withoutEnding(table.file.name));
+  const { columns, stretch, outcome, rival, newlyBad } = assignment;
   const questions = [...inspection.questions];
   if (questions.length === 0 && !before?.line && !isInherited && !inspection.isChosen)
     questions.push(...(await otherMachineIn({ ...inspection, columns }, claims, folder)));
@@ -61,7 +61,7 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
   const answer = answerAbout(journal, name);
   if (outcome === 'differs' && answer !== 'replace' && !(isStored && answer === 'keep'))
     questions.push({ code: 'same-stretch', series: name, example: rival && `${name} ≠ ${rival}` });
-  await ask(journal, table, { ...inspection, columns }, questions, isStored);
+  await recordQuestions(journal, table, { ...inspection, columns }, questions, isStored);
   if (questions.length > 0 && !isStored) return false;
   await requireSameKinds(journal.series, recipe, columns);
   if (newlyBad > 0) await warnOfStoredBad(journal, name, newlyBad, affectedBy(journal, { ...inspection, columns }));
@@ -76,14 +76,14 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
 }
 
 /** Names the table's series, and compares them with those of other files. @throws AppError `IMPORT_NEEDS_OWNER` */
-async function placed({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
+async function assignSeries({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
   const { reading, labels, isInherited, isByFile } = inspection;
   const { recipe } = reading;
   const { name, before, after } = table;
   const named = isInherited
     ? claims.inherited(inspection.columns)
     : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
-  const all = named.map((column) => continuing(column, context.journal.series));
+  const all = named.map((column) => matchStoredUnit(column, context.journal.series));
   const hasNewRows = before?.sha256 !== after.sha256;
   if (hasNewRows)
     await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
@@ -149,7 +149,13 @@ function answerAbout(journal: JournalWriter, name: string) {
     ?.answer;
 }
 
-async function ask(journal: JournalWriter, table: Table, inspection: Inspection, questions: readonly FileQuestion[], isStored: boolean) {
+async function recordQuestions(
+  journal: JournalWriter,
+  table: Table,
+  inspection: Inspection,
+  questions: readonly FileQuestion[],
+  isStored: boolean,
+) {
   const { reading, columns, settled } = inspection;
   const { recipe } = reading;
   const batch = journal.batch();

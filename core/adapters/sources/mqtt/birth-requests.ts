@@ -26,9 +26,9 @@ export class BirthRequests {
   ask(connection: Pick<Connection, 'fetchBirths' | 'askForRebirth'>, names: readonly string[], nowMs: number): void {
     if (names.length === 0) return;
     let room = this.#mayPublish ? NODES_A_SECOND : 0;
-    for (const [whom, { atMs, pauseMs }] of this.#last) {
-      if (nowMs - atMs >= 2 * pauseMs) this.#last.delete(whom);
-      else if (whom !== BROKER && nowMs - atMs < 1000) room--;
+    for (const [recipient, { atMs, pauseMs }] of this.#last) {
+      if (nowMs - atMs >= 2 * pauseMs) this.#last.delete(recipient);
+      else if (recipient !== BROKER && nowMs - atMs < 1000) room--;
     }
     if (this.#admit(BROKER, nowMs, PAUSE_MS)) connection.fetchBirths();
     for (const name of names) {
@@ -40,10 +40,10 @@ export class BirthRequests {
     }
   }
 
-  #admit(whom: string, nowMs: number, longestMs: number): boolean {
-    const last = this.#last.get(whom);
+  #admit(recipient: string, nowMs: number, longestMs: number): boolean {
+    const last = this.#last.get(recipient);
     if (last !== undefined && nowMs - last.atMs < last.pauseMs) return false;
-    this.#last.set(whom, { atMs: nowMs, pauseMs: last === undefined ? PAUSE_MS : Math.min(2 * last.pauseMs, longestMs) });
+    this.#last.set(recipient, { atMs: nowMs, pauseMs: last === undefined ? PAUSE_MS : Math.min(2 * last.pauseMs, longestMs) });
     return true;
   }
 }

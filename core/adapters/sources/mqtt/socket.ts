@@ -8,7 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import { checkIdentity } from '../../http/certificates/server-identity.ts';
 import { trustSystem } from '../../http/connection/outgoing.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { certificateUnconfirmed, certificateViewOf, machineFailed, socketFailed } from '../machine-errors.ts';
+import { certificateUnconfirmed, describeServerCertificate, machineFailed, socketFailed } from '../machine-errors.ts';
 import type { MachineTarget } from '../source-kind.ts';
 import type { BrokerAddress } from './address.ts';
 import { identityRefused, loginRefused, notABroker, protocolRefused } from './failures.ts';
@@ -112,7 +112,7 @@ function requireTrusted(socket: TLSSocket, address: BrokerAddress, { authority, 
   // Once the user has confirmed a fingerprint, another certificate is accepted only if the plant's own certificate authority has issued it.
   if (socket.authorized && (fingerprint === undefined || authority !== undefined)) return;
   const certificate = socket.getPeerX509Certificate()?.raw;
-  if (certificate !== undefined && certificateViewOf(certificate).fingerprint === fingerprint) return;
+  if (certificate !== undefined && describeServerCertificate(certificate).fingerprint === fingerprint) return;
   socket.destroy();
   throw certificate === undefined ? notABroker(address) : certificateUnconfirmed(certificate, fingerprint);
 }

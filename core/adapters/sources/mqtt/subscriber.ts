@@ -33,7 +33,7 @@ export async function keepSubscribed(machine: MachineSettings, context: Context,
     const close = () => connection.close();
     signal?.addEventListener('abort', close);
     if (signal?.aborted) close();
-    context.inform?.([say`The client id is "${id}".`, sessionFact(connection.sessionSeconds)]);
+    context.inform?.([say`The client id is "${id}".`, describeSessionExpiry(connection.sessionSeconds)]);
     context.report(null);
     const asking = setInterval(() => births.ask(connection, intake.takeUnborn(), performance.now()), BIRTH_CHECK_MS);
     const reason = await connection.ended;
@@ -54,7 +54,7 @@ export async function keepSubscribed(machine: MachineSettings, context: Context,
   }
 }
 
-function sessionFact(seconds: number | undefined): LocalizedText {
+function describeSessionExpiry(seconds: number | undefined): LocalizedText {
   if (seconds === undefined) return say`The broker does not say how long it keeps messages while the source is offline.`;
   if (seconds === 0) return say`The broker keeps no messages while the source is offline.`;
   if (seconds < 120) return say`The broker keeps the session of an offline source for ${seconds} seconds.`;

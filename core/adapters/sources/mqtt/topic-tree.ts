@@ -159,7 +159,7 @@ export class TopicTree {
     let level = this.#top;
     for (const name of topic.split('/')) {
       const id = level === this.#top ? `#${name}` : `${level.id}/${name}`;
-      level = this.#levels.get(id) ?? adopt(level, { id, name: name || '/' });
+      level = this.#levels.get(id) ?? addChild(level, { id, name: name || '/' });
       this.#levels.set(id, level);
     }
     return level;
@@ -204,7 +204,7 @@ export class TopicTree {
       const { name, unit, origin } = structuredClone(series);
       const start = `${level.id.replace(/^#(spBv1\.0\/)?/, '')}.`;
       const shown = { id: name, name: name.startsWith(start) ? name.slice(start.length) : name };
-      const leaf = adopt<Leaf>(level, { ...shown, level, unit, origin, kind, recent: [], value: null, atMs: null, note: null });
+      const leaf = addChild<Leaf>(level, { ...shown, level, unit, origin, kind, recent: [], value: null, atMs: null, note: null });
       this.#leaves.set(name, leaf);
       return leaf;
     }
@@ -212,7 +212,7 @@ export class TopicTree {
   }
 }
 
-function adopt<Child extends Level | Leaf>(parent: Level, child: Child): Child {
+function addChild<Child extends Level | Leaf>(parent: Level, child: Child): Child {
   parent.children ??= [];
   parent.children.push(child);
   return child;

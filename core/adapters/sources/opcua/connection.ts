@@ -67,15 +67,15 @@ export async function connect(target: MachineTarget): Promise<Connection> {
     // Without an encrypted channel, the password must itself be encrypted for the trusted certificate.
     requireTrustedServerForUserName: !isEncrypted,
   });
-  await during('channel', client, address, client.connect(address.url));
-  const session = await during('login', client, address, client.createSession(login));
+  await runStage('channel', client, address, client.connect(address.url));
+  const session = await runStage('login', client, address, client.createSession(login));
   return { session, isEncrypted, ...watchOver(client, session) };
 }
 
 async function endpointsOf(address: ServerAddress, own: KeyPair): Promise<EndpointDescription[]> {
   const client = clientOf(own, { clientCertificateManager: trustOnly(undefined) });
-  await during('endpoints', client, address, client.connect(address.url));
-  const endpoints = await during('endpoints', client, address, client.getEndpoints());
+  await runStage('endpoints', client, address, client.connect(address.url));
+  const endpoints = await runStage('endpoints', client, address, client.getEndpoints());
   await disconnect(client);
   return endpoints;
 }
@@ -118,16 +118,16 @@ function trustOnly(trusted: Buffer | undefined): NonNullable<OPCUAClientOptions[
   };
 }
 
-async function during<Result>(stage: Stage, client: OPCUAClient, address: ServerAddress, work: Promise<Result>): Promise<Result> {
+async function runStage<Result>(stage: Stage, client: OPCUAClient, address: ServerAddress, work: Promise<Result>): Promise<Result> {
   try {
-    return await within(RESPONSE_TIMEOUT_MS, work);
+    return await withDeadline(RESPONSE_TIMEOUT_MS, work);
   } catch (error) {
     await disconnect(client);
     throw connectingFailed(error, stage, address);
   }
 }
 
-function within<Result>(ms: number, work: Promise<Result>): Promise<Result> {
+function withDeadline<Result>(ms: number, work: Promise<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     const timer = setResponseTimeout(() => reject(new Error('ETIMEDOUT')), ms);
     work.then(resolve, reject).finally(() => clearTimeout(timer));
@@ -135,7 +135,7 @@ function within<Result>(ms: number, work: Promise<Result>): Promise<Result> {
 }
 
 function disconnect(client: OPCUAClient): Promise<void> {
-  return within(CLOSE_MS, client.disconnect()).catch(() => undefined); // the library's own timeouts then close the socket
+  return withDeadline(CLOSE_MS, client.disconnect()).catch(() => undefined); // the library's own timeouts then close the socket
 }
 
 function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection, 'onLost' | 'close'> {
@@ -152,7 +152,7 @@ function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection
   };
   // The heartbeat reads the server's state. This also keeps the session and the socket open.
   const state = { nodeId: `i=${VariableIds.Server_ServerStatus_State}`, attributeId: AttributeIds.Value };
-  const heartbeat = setInterval(() => within(RESPONSE_TIMEOUT_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
+  const heartbeat = setInterval(() => withDeadline(RESPONSE_TIMEOUT_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
   client.on('close', lose);
   session.on('session_closed', lose);
   // The library silently replaces a session that the server has dropped. The caller must learn that values were missed.

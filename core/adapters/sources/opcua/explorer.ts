@@ -181,12 +181,12 @@ class ServerExplorer implements Explorer {
       variables.map(({ node }) => node),
       PEEK_MAX,
     );
-    const places = new Map(variables.map(({ id }, index) => [id, index]));
+    const positionById = new Map(variables.map(({ id }, index) => [id, index]));
     return nodes.map(({ id, name, isVariable }) => {
-      const place = places.get(id) ?? -1;
-      const { live = noValue(id, null), variable } = read[place] ?? {};
+      const position = positionById.get(id) ?? -1;
+      const { live = noValue(id, null), variable } = read[position] ?? {};
       const series = variable ? { name: variable.series.name, kind: variable.kind, unit: variable.series.unit } : null;
-      return { ...live, name, hasChildren: !isVariable || Boolean(below[place]?.nodes.length), series, timeFields: [] };
+      return { ...live, name, hasChildren: !isVariable || Boolean(below[position]?.nodes.length), series, timeFields: [] };
     });
   }
 

@@ -13,7 +13,7 @@ import { ValueHolder } from '../../../dataset/readings/value-holder.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { connectionLost } from './failures.ts';
 import { type Followed, History } from './history.ts';
-import { isPlausible, type Marks, missUntil, nsOf, reach, wantPast } from './marks.ts';
+import { addGapUntil, advanceMark, isPlausible, type Marks, nsOf, requestPastFrom } from './marks.ts';
 import { readAll } from './requests.ts';
 import { type Change, Subscriptions } from './subscriptions.ts';
 import { nameOf, type Tick, type Ticked, type Ticks } from './ticks.ts';
@@ -80,7 +80,7 @@ export class Follower {
     this.#report();
     // Read the history before subscribing.
     // A live reading would let a feed close the period in which the interruption began, before its gap is filled.
-    for (const { mark, hasHistory } of found) if (hasHistory && !mark.time?.fault) missUntil(mark, nsOf({ ms: Date.now(), ns: 0 }));
+    for (const { mark, hasHistory } of found) if (hasHistory && !mark.time?.fault) addGapUntil(mark, nsOf({ ms: Date.now(), ns: 0 }));
     await this.#skipHistoryAhead(found.filter(({ mark }) => mark.gaps.length > 0));
     const untilMs = performance.now() + CATCH_UP_MS;
     await this.#history.fill(this.#followed, () => this.#isOver || performance.now() > untilMs);
@@ -157,7 +157,7 @@ export class Follower {
       const mark = this.#marks.of(variable);
       // The history is usable only if the variable uses source timestamps, because the server orders it by them.
       const hasHistory = variable.hasHistory && usesSourceTime(variable.time);
-      if (hasHistory && historyFromMs !== undefined) wantPast(mark, nsOf({ ms: historyFromMs, ns: 0 }));
+      if (hasHistory && historyFromMs !== undefined) requestPastFrom(mark, nsOf({ ms: historyFromMs, ns: 0 }));
       if (!variable.hasHistory && historyFromMs !== undefined && mark.known === null) this.#noPast ??= noHistory(mark.name);
       const ownSinceNs = nsOf({ ms: variable.tick.pin.movedMs ?? 0, ns: 0 });
       const live: Live = { ...variable, hasHistory, mark, ownSinceNs, dueMs: 0, state: 'new', arrivalMs: 0 };
@@ -210,7 +210,7 @@ export class Follower {
       }
       // If the variable's timestamps were wrong, its history has the same wrong times, and cannot fill this gap.
       const hadWrongTime = variable.mark.time?.fault !== undefined;
-      const ns = take(sink, change);
+      const ns = recordChange(sink, change);
       variable.arrivalMs = arrivalMs;
       variable.state = ns === null ? 'broken' : 'whole';
       if (ns !== null) stored.push({ variable, ns, isAfterBreak: isAfterBreak && !hadWrongTime });
@@ -229,9 +229,9 @@ export class Follower {
     for (const { variable, ns, isAfterBreak } of stored) {
       if (isAfterBreak && variable.hasHistory) {
         if (variable.mark.gaps.length === 0) variable.dueMs = performance.now() + SETTLE_MS;
-        missUntil(variable.mark, ns);
+        addGapUntil(variable.mark, ns);
       }
-      reach(variable.mark, ns);
+      advanceMark(variable.mark, ns);
     }
     await this.#marks.save(hasNewMark);
     for (const variable of dropped) {
@@ -260,7 +260,7 @@ export class Follower {
  * Checks a changed value, and passes it to `sink` as a reading or as rejected.
  * Returns the reading's time, or null if there is no valid reading.
  */
-function take(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }: Change<Live>): bigint | null {
+function recordChange(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }: Change<Live>): bigint | null {
   const { series, mark, time, state, isRenamed, path } = item;
   const about = () => ({ series: series.name, example: exampleOf(dataValue, arrivalMs) });
   const moment = chosenMoment(time, dataValue, arrivalMs);

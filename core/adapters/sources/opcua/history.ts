@@ -18,8 +18,8 @@ import { NS_PER_MS } from '../../../dataset/readings/readings.ts';
 import type { ValueHolder } from '../../../dataset/readings/value-holder.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { connectionLost, statusIn } from './failures.ts';
-import { type Gap, isPlausible, type Mark, type Marks, nsOf, reach } from './marks.ts';
-import { ask } from './requests.ts';
+import { advanceMark, type Gap, isPlausible, type Mark, type Marks, nsOf } from './marks.ts';
+import { sendRequest } from './requests.ts';
 import { hasAnyMoved, momentOf, readingOf, type Variable } from './variables.ts';
 
 const PAGE = 1000;
@@ -131,7 +131,7 @@ export class History {
     }
     await this.#journal.store(batch);
     gap.afterNs = readNs;
-    if (lastNs > 0n) reach(mark, lastNs);
+    if (lastNs > 0n) advanceMark(mark, lastNs);
   }
 
   /** Requests have whole milliseconds, so a page may reach a little beyond both ends. */
@@ -148,7 +148,7 @@ export class History {
         nodesToRead: [{ nodeId: node, ...(continuationPoint && { continuationPoint }) }],
       });
       continuationPoint = undefined;
-      return (await ask<HistoryReadResponse>(this.#session, request)).results?.[0];
+      return (await sendRequest<HistoryReadResponse>(this.#session, request)).results?.[0];
     };
     try {
       for (let pages = 0; pages === 0 || (continuationPoint !== undefined && pages < PAGES_MAX); pages++) {

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createQueue } from '../../../base/task-queue.ts';
 import { NS_PER_MS } from '../../../dataset/readings/readings.ts';
-import type { JournalPlace } from '../../journal/segment.ts';
+import type { JournalLocation } from '../../journal/segment.ts';
 import { clearPartialFiles, unlessMissing, writeFileAtomically } from '../../system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../system/keyed-file.ts';
 import type { Moment, Variable } from './variables.ts';
@@ -43,23 +43,23 @@ export interface Mark {
 export const nsOf = ({ ms, ns }: Moment) => BigInt(ms) * NS_PER_MS + BigInt(ns);
 
 export class Marks {
-  readonly #place: JournalPlace;
+  readonly #location: JournalLocation;
   readonly #marks: Map<string, Mark>;
   readonly #mutex = createQueue();
   #saved = { text: '', atMs: Number.NEGATIVE_INFINITY };
 
-  private constructor(place: JournalPlace, marks: [string, Mark][]) {
-    this.#place = place;
+  private constructor(location: JournalLocation, marks: [string, Mark][]) {
+    this.#location = location;
     this.#marks = new Map(marks);
   }
 
-  static async open(place: JournalPlace): Promise<Marks> {
-    await clearPartialFiles(place.folder);
-    const sealed = await readFile(join(place.folder, 'variables')).catch(unlessMissing);
-    const plain = sealed ? openBytes(place.key, sealed) : undefined;
+  static async open(location: JournalLocation): Promise<Marks> {
+    await clearPartialFiles(location.folder);
+    const sealed = await readFile(join(location.folder, 'variables')).catch(unlessMissing);
+    const plain = sealed ? openBytes(location.key, sealed) : undefined;
     const revive = (key: string, value: string) => (key.endsWith('Ns') ? BigInt(value) : value);
     const stored: [string, Mark][] = plain ? JSON.parse(Buffer.from(plain).toString(), revive) : [];
-    return new Marks(place, stored);
+    return new Marks(location, stored);
   }
 
   of({ series: { name, origin } }: Variable): Mark {
@@ -83,14 +83,14 @@ export class Marks {
       if (!isUrgent && performance.now() - this.#saved.atMs < SAVE_MS) return;
       const text = JSON.stringify([...this.#marks], (_, value) => (typeof value === 'bigint' ? String(value) : value));
       if (text !== this.#saved.text)
-        await writeFileAtomically(join(this.#place.folder, 'variables'), sealBytes(this.#place.key, Buffer.from(text)));
+        await writeFileAtomically(join(this.#location.folder, 'variables'), sealBytes(this.#location.key, Buffer.from(text)));
       this.#saved = { text, atMs: performance.now() };
     });
   }
 }
 
 /** Notes that the user wants the readings from `fromNs` on. */
-export function wantPast(mark: Mark, fromNs: bigint): void {
+export function requestPastFrom(mark: Mark, fromNs: bigint): void {
   mark.known ??= { firstNs: fromNs, lastNs: fromNs - 1n };
   if (fromNs >= mark.known.firstNs) return;
   mark.gaps.unshift({ afterNs: fromNs - 1n, beforeNs: mark.known.firstNs });
@@ -98,7 +98,7 @@ export function wantPast(mark: Mark, fromNs: bigint): void {
 }
 
 /** Notes that readings may be missing between the last one and `beforeNs`. */
-export function missUntil({ known, gaps }: Mark, beforeNs: bigint): void {
+export function addGapUntil({ known, gaps }: Mark, beforeNs: bigint): void {
   if (known === null || beforeNs <= known.lastNs + 1n) return;
   const newest = gaps.at(-1);
   if (newest === undefined || (newest.beforeNs <= known.lastNs && gaps.length < GAPS_MAX)) gaps.push({ afterNs: known.lastNs, beforeNs });
@@ -106,7 +106,7 @@ export function missUntil({ known, gaps }: Mark, beforeNs: bigint): void {
 }
 
 /** Notes that a reading is on disk. */
-export function reach(mark: Mark, ns: bigint): void {
+export function advanceMark(mark: Mark, ns: bigint): void {
   mark.known ??= { firstNs: ns, lastNs: ns };
   if (ns > mark.known.lastNs) mark.known.lastNs = ns;
 }

@@ -21,7 +21,7 @@ interface Transacting {
  * Sends one request, and returns the response.
  * We bypass the session's own methods, because they load all of a server's type dictionaries when they meet a structured value.
  */
-export function ask<Response>(session: ClientSession, request: Request): Promise<Response> {
+export function sendRequest<Response>(session: ClientSession, request: Request): Promise<Response> {
   return new Promise((resolve, reject) =>
     (session as unknown as Transacting).performMessageTransaction(request, (error, response) =>
       error ? reject(error) : resolve(response as Response),
@@ -51,6 +51,6 @@ export async function inPortions<Item, Result>(
 
 export function readAll(session: ClientSession, wanted: readonly ReadValueIdOptions[]): Promise<DataValue[]> {
   return inPortions(wanted, (nodesToRead) =>
-    ask<ReadResponse>(session, new ReadRequest({ nodesToRead, timestampsToReturn: TimestampsToReturn.Both })),
+    sendRequest<ReadResponse>(session, new ReadRequest({ nodesToRead, timestampsToReturn: TimestampsToReturn.Both })),
   );
 }

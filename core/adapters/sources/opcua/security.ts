@@ -11,7 +11,7 @@ import {
   UserTokenType,
 } from 'node-opcua-client';
 import { say } from '../../../base/sentence.ts';
-import { certificateUnconfirmed, certificateViewOf, machineFailed } from '../machine-errors.ts';
+import { certificateUnconfirmed, describeServerCertificate, machineFailed } from '../machine-errors.ts';
 import type { KeyPair, MachineTarget } from '../source-kind.ts';
 
 const { SignAndEncrypt, Sign, None } = MessageSecurityMode;
@@ -87,7 +87,8 @@ export function trustedCertificate(endpoint: EndpointDescription, target: Machin
       say`The server shows no readable certificate.`,
       say`Ask the plant's administrator to give the OPC UA server a certificate.`,
     );
-  if (certificateViewOf(certificate.raw).fingerprint === target.fingerprint || isIssuedFor(certificate, target)) return certificate.raw;
+  if (describeServerCertificate(certificate.raw).fingerprint === target.fingerprint || isIssuedFor(certificate, target))
+    return certificate.raw;
   throw certificateUnconfirmed(certificate.raw, target.fingerprint);
 }
 

@@ -18,7 +18,7 @@ import { Ticks } from './ticks.ts';
 export async function start(context: SourceContext): Promise<void> {
   const { machine } = context.settings();
   assert(machine !== undefined, 'an OPC UA source has the settings of a machine');
-  const marks = await Marks.open(context.place);
+  const marks = await Marks.open(context.location);
   void keepConnected(context, new Ticks(context, machine, marks), marks);
 }
 

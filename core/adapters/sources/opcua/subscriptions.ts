@@ -24,7 +24,7 @@ import {
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { connectionLost, statusIn } from './failures.ts';
 import { type Grant, hasOverflowBit, mayHaveOverflowed, waitsOf } from './queue.ts';
-import { ask, inPortions } from './requests.ts';
+import { inPortions, sendRequest } from './requests.ts';
 import { isGood } from './variables.ts';
 
 const PUBLISH_MS = 500;
@@ -54,7 +54,7 @@ interface Monitored<Item> extends Grant {
   arrivalMs: number;
 }
 
-interface Answer {
+interface TimedResponse {
   readonly response: PublishResponse;
   readonly askedMs: number;
   readonly arrivalMs: number;
@@ -78,7 +78,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
   readonly #items = new Map<number, Monitored<Item>>();
   readonly #deleted = new Set<number>();
   readonly #requests = new Set<Promise<void>>();
-  readonly #answers: Answer[] = [];
+  readonly #answers: TimedResponse[] = [];
   readonly #startMs = Date.now();
   #failure: unknown;
   #requestsMax = Infinity;
@@ -105,7 +105,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
     // To shorten the interval, delete and recreate the subscriptions, because some servers ignore a request to modify one.
     const subscriptionIds = this.#subscriptions.splice(0).map(({ id }) => id);
     for (const id of subscriptionIds) this.#deleted.add(id);
-    await ask(this.#session, new DeleteSubscriptionsRequest({ subscriptionIds }));
+    await sendRequest(this.#session, new DeleteSubscriptionsRequest({ subscriptionIds }));
     this.#items.clear();
     this.#publishMs = neededMs;
     return this.#spread(items);
@@ -142,7 +142,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
       if (each !== item) continue;
       this.#items.delete(handle);
       subscription.items--;
-      await ask(this.#session, new DeleteMonitoredItemsRequest({ subscriptionId: subscription.id, monitoredItemIds: [serverId] }));
+      await sendRequest(this.#session, new DeleteMonitoredItemsRequest({ subscriptionId: subscription.id, monitoredItemIds: [serverId] }));
     }
   }
 
@@ -169,7 +169,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
     request.requestHeader.timeoutHint = this.#quietMs * (this.#requests.size + 1) + STALL_MS;
     // An answer may have been under way for long, so only the time of the request is certain.
     const askedMs = Date.now();
-    const pending = ask<PublishResponse>(this.#session, request).then(
+    const pending = sendRequest<PublishResponse>(this.#session, request).then(
       (response) => {
         this.#requests.delete(pending);
         if (this.#failure === undefined) this.#answers.push({ response, askedMs, arrivalMs: Date.now() });
@@ -183,7 +183,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
     this.#requests.add(pending);
   }
 
-  #open({ response, askedMs, arrivalMs }: Answer): Change<Item>[] {
+  #open({ response, askedMs, arrivalMs }: TimedResponse): Change<Item>[] {
     const { subscriptionId, notificationMessage, moreNotifications } = response;
     const { sequenceNumber, publishTime } = notificationMessage;
     const data = notificationMessage.notificationData ?? [];
@@ -216,7 +216,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
       maxNotificationsPerPublish: CHANGES_MAX,
       publishingEnabled: true,
     });
-    const created = await ask<CreateSubscriptionResponse>(this.#session, request);
+    const created = await sendRequest<CreateSubscriptionResponse>(this.#session, request);
     const quietMs = Math.ceil(created.revisedPublishingInterval * created.revisedMaxKeepAliveCount) || 0;
     this.#quietMs = Math.min(Math.max(this.#quietMs, quietMs), 300_000);
     const publishMs = Math.round(created.revisedPublishingInterval) || this.#publishMs;
@@ -256,7 +256,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
         requestedParameters: { clientHandle, samplingInterval: SAMPLE_MS, queueSize: QUEUE, discardOldest: true },
       }));
       const asked = { subscriptionId: subscription.id, timestampsToReturn: TimestampsToReturn.Both, itemsToCreate };
-      return ask<CreateMonitoredItemsResponse>(this.#session, new CreateMonitoredItemsRequest(asked));
+      return sendRequest<CreateMonitoredItemsResponse>(this.#session, new CreateMonitoredItemsRequest(asked));
     });
     for (const [index, { statusCode, monitoredItemId, revisedQueueSize, revisedSamplingInterval }] of results.entries()) {
       const { item, clientHandle } = wanted[index] as (typeof wanted)[number];

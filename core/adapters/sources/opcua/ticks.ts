@@ -11,7 +11,7 @@ import type { Pin } from '../pins.ts';
 import type { MachineSettings, SourceContext } from '../source-kind.ts';
 import { connectionLost } from './failures.ts';
 import type { Marks } from './marks.ts';
-import { findPaths, isNumbered, keyOf, pinsOf, placesAt } from './paths.ts';
+import { findPaths, isNumbered, keyOf, locationsAt, pinsOf } from './paths.ts';
 import { timeChoiceOf } from './times.ts';
 import { describe, serverTimeOf, type Variable } from './variables.ts';
 
@@ -108,16 +108,16 @@ export class Ticks {
     const found = new Map([...occupied].filter(([{ pin }, variable]) => fits(pin, variable)));
     const strays = wanted.filter((tick) => !found.has(tick) && !isNew(tick.pin));
     const dotted = strays.map(({ pin }) => dottedOf(pin));
-    const placesOf = await findPaths(session, dotted);
+    const findLocations = await findPaths(session, dotted);
     const journal = this.#context.journal.batch();
     const ids = new Map<Tick, string>();
     const renamed = new Set<Tick>();
     for (const tick of strays) {
       const { pin } = tick;
-      const places = pin.path.length > 0 ? placesAt(placesOf(dottedOf(pin)), pin.path) : placesOf(dottedOf(pin));
-      const [first, second] = places;
+      const locations = pin.path.length > 0 ? locationsAt(findLocations(dottedOf(pin)), pin.path) : findLocations(dottedOf(pin));
+      const [first, second] = locations;
       const occupant = occupied.get(tick);
-      if (places.some(({ id }) => id === pin.id)) ids.set(tick, pin.id);
+      if (locations.some(({ id }) => id === pin.id)) ids.set(tick, pin.id);
       else if (first && !second && pin.isUnique && namespaceOf(first.id) === namespaceOf(pin.id)) ids.set(tick, first.id);
       else if (!first && occupant && !isNumbered(occupant) && pin.path.length === 0 && journal.keeps(nameOf(pin))) {
         found.set(tick, occupant);

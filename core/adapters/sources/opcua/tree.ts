@@ -13,7 +13,7 @@ import {
   StatusCodes,
 } from 'node-opcua-client';
 import { visibleLine } from '../../../base/visible-text.ts';
-import { ask, inPortions } from './requests.ts';
+import { inPortions, sendRequest } from './requests.ts';
 import { idOf, isGood, stepOf } from './variables.ts';
 
 export const CHILDREN_MAX = 20_000;
@@ -57,10 +57,10 @@ export async function childrenOf(tree: Tree, parents: readonly NodeId[], max: nu
   const firstPages = await inPortions(parents, (portion) => {
     const nodesToBrowse = portion.map((nodeId) => ({ nodeId, ...downwards }));
     const requestedMaxReferencesPerNode = Math.min(max, REFERENCES_AT_ONCE);
-    return ask<BrowseResponse>(tree.session, new BrowseRequest({ nodesToBrowse, requestedMaxReferencesPerNode }));
+    return sendRequest<BrowseResponse>(tree.session, new BrowseRequest({ nodesToBrowse, requestedMaxReferencesPerNode }));
   });
   const all: Children[] = [];
-  for (const page of firstPages) all.push(await follow(tree, page, max));
+  for (const page of firstPages) all.push(await collectPages(tree, page, max));
   // A small server can page through only a few lists at a time, so repeat the refused lists one by one.
   for (const [index, { refusal }] of all.entries())
     if (refusal === StatusCodes.BadNoContinuationPoints.name && parents.length > 1)
@@ -68,10 +68,10 @@ export async function childrenOf(tree: Tree, parents: readonly NodeId[], max: nu
   return all;
 }
 
-async function follow({ session, namespaces }: Tree, first: BrowseResult, max: number): Promise<Children> {
+async function collectPages({ session, namespaces }: Tree, first: BrowseResult, max: number): Promise<Children> {
   const next = async ({ continuationPoint }: BrowseResult, releaseContinuationPoints: boolean) => {
     const request = new BrowseNextRequest({ continuationPoints: [continuationPoint], releaseContinuationPoints });
-    return (await ask<BrowseResponse>(session, request)).results?.[0];
+    return (await sendRequest<BrowseResponse>(session, request)).results?.[0];
   };
   const nodes = new Map<string, TreeNode>();
   for (let page = first as BrowseResult | undefined, count = 0; ; page = await next(page, false)) {

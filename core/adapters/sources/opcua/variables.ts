@@ -26,7 +26,7 @@ import {
 import { visibleLine } from '../../../base/visible-text.ts';
 import { shortestFloat32 } from '../../../dataset/readings/float32.ts';
 import type { ReadingValue, SeriesKind, SeriesName, SetAside } from '../../../dataset/readings/readings.ts';
-import { ask, inPortions, readAll } from './requests.ts';
+import { inPortions, readAll, sendRequest } from './requests.ts';
 
 export interface Variable {
   readonly id: string;
@@ -121,7 +121,7 @@ export async function describe(session: ClientSession, ids: readonly string[]): 
     known.flatMap(({ node }) => attributes.map((attributeId) => ({ nodeId: node, attributeId }))),
   );
   const scalars = known.flatMap((each, index) => {
-    const [name, type, rank, access] = attributes.map((_, place) => read[index * attributes.length + place]?.value.value);
+    const [name, type, rank, access] = attributes.map((_, offset) => read[index * attributes.length + offset]?.value.value);
     if (!(type instanceof NodeId) || rank >= 0 || !(access & MAY_READ)) return [];
     return [{ ...each, name: String(name?.name ?? each.id), type, isScalar: rank === -1, hasHistory: (access & MAY_READ_HISTORY) !== 0 }];
   });
@@ -175,7 +175,7 @@ async function ancestorsOf(
   for (let level = nodes, depth = 0; level.length > 0 && depth < DEPTH_MAX; depth++) {
     const asked = [...new Map(level.map((node) => [keyOf(node), node]))].filter(([key]) => !parents.has(key));
     const results = await inPortions(asked, (portion) =>
-      ask<BrowseResponse>(session, new BrowseRequest({ nodesToBrowse: portion.map(([, nodeId]) => ({ nodeId, ...upwards })) })),
+      sendRequest<BrowseResponse>(session, new BrowseRequest({ nodesToBrowse: portion.map(([, nodeId]) => ({ nodeId, ...upwards })) })),
     );
     level = asked.flatMap(([key], index) => {
       const all = (results[index]?.references ?? []).toSorted((a, b) => (`${a.browseName.name}` < `${b.browseName.name}` ? -1 : 1));
@@ -223,7 +223,7 @@ async function kindsOf(
 async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promise<(string | null | undefined)[]> {
   const paths = await inPortions(nodes, (portion) => {
     const browsePaths = portion.map((node) => makeBrowsePath(node, '.EngineeringUnits'));
-    return ask<TranslateBrowsePathsToNodeIdsResponse>(session, new TranslateBrowsePathsToNodeIdsRequest({ browsePaths }));
+    return sendRequest<TranslateBrowsePathsToNodeIdsResponse>(session, new TranslateBrowsePathsToNodeIdsRequest({ browsePaths }));
   });
   const properties = paths.map(({ targets }) => targets?.[0]?.targetId);
   const wanted = properties.flatMap((nodeId) => (nodeId ? [{ nodeId, attributeId: AttributeIds.Value }] : []));

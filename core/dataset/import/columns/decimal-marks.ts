@@ -124,8 +124,8 @@ export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'd
   const mark = chosen ?? found.mark;
   const other = otherThan(mark);
   const differs = (column: Notation) => column.needs(mark) === 0 && column.needs(other) > Math.min(column.cells / 2, ENOUGH_CELLS - 1);
-  const columnMarks = new Map(columns.flatMap((column, place) => (differs(column) ? [[place, other] as const] : [])));
-  const odd = columns.map((column, place) => oddThousands(column, columnMarks.get(place) ?? mark)).find((cell) => cell !== undefined);
+  const columnMarks = new Map(columns.flatMap((column, index) => (differs(column) ? [[index, other] as const] : [])));
+  const odd = columns.map((column, index) => oddThousands(column, columnMarks.get(index) ?? mark)).find((cell) => cell !== undefined);
   return { mark, columnMarks, openNumber: chosen === undefined ? (found.open ?? odd ?? null) : null };
 }
 

@@ -50,13 +50,13 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
       for (const { position, tallies } of bySensor.get(sensor) ?? []) {
         const value = valueIn(plan, cells, position);
         if (!Number.isNaN(value))
-          for (const [place, codes] of tallies.entries()) count(codes, codeIn(cells[flags[place] as number]), value);
+          for (const [index, codes] of tallies.entries()) count(codes, codeIn(cells[flags[index] as number]), value);
       }
   });
   const judged = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
-  return flags.flatMap((column, place): QualityColumn[] => {
+  return flags.flatMap((column, index): QualityColumn[] => {
     const found = targets.flatMap(({ position, rests, tallies }) => {
-      const [usual, ...rare] = [...(tallies[place]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      const [usual, ...rare] = [...(tallies[index]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
       // Ignore codes that name a machine state if the quantity is unknown, because it may really be 0 while the machine is off.
       const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
       const codes = usual === undefined ? [] : suspectsOf(usual, rare).filter((code) => !isState(code) && !judged.has(`${column} ${code}`));
@@ -104,10 +104,10 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
   const all =
     plan.series === null
       ? columns.map((values, position) => ({ sensor: null, values, position, units: values.units, name: names[position] }))
-      : [...series].map(([sensor, each], place) => ({
+      : [...series].map(([sensor, each], index) => ({
           ...each,
           sensor,
-          name: plan.series?.values ? names[each.position] : sensors[place],
+          name: plan.series?.values ? names[each.position] : sensors[index],
         }));
   return all
     .filter(({ position, values: { zeros, numbers } }) => zeros > 0 && zeros * 2 <= numbers.count && !flags.includes(position))

@@ -14,7 +14,7 @@ export interface TimedRow {
 }
 
 /** A row with its value in the candidate column. */
-interface Turn extends TimedRow {
+interface LabelledRow extends TimedRow {
   readonly label: string;
 }
 
@@ -35,12 +35,12 @@ export interface Candidate {
  * Whether the candidate separates interleaved series in at least a quarter of the groups.
  * @param groups the rows of each series that is known so far, in time order
  */
-export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
+export function separatesInterleavedSeries(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
   const taken = new Set([...columns, ...(plan.time?.parts.map((part) => part.column) ?? [])]);
   const measured = [...plan.layout.names.slice(0, MEASURED_MAX).keys()].filter((other) => !taken.has(other));
   const apart = groups.filter((rows) => {
-    const turns = turnsOf(rows, columns);
-    return takesTurns(turns, kind) && measured.some((other) => hasLevels(turns, other, plan, kind !== 'number'));
+    const turns = labelRows(rows, columns);
+    return labelsAlternate(turns, kind) && measured.some((other) => hasLevels(turns, other, plan, kind !== 'number'));
   });
   return apart.length > 0 && apart.length * 4 >= groups.length;
 }
@@ -49,7 +49,7 @@ export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], 
  * Labels the rows, and keeps one for each label and time.
  * The first and the last turn are cut to one row each, so that only the part in which labels alternate remains.
  */
-function turnsOf(rows: readonly TimedRow[], columns: readonly number[]): readonly Turn[] {
+function labelRows(rows: readonly TimedRow[], columns: readonly number[]): readonly LabelledRow[] {
   const labelled = rows
     .map((row) => ({
       ...row,
@@ -69,7 +69,7 @@ function turnsOf(rows: readonly TimedRow[], columns: readonly number[]): readonl
  * Whether the labels alternate as machines do. A machine's state would last longer, and an event would be rare and irregular.
  * A slow machine next to a fast one is rare too, but regular.
  */
-function takesTurns(turns: readonly Turn[], kind: Candidate['kind']): boolean {
+function labelsAlternate(turns: readonly LabelledRow[], kind: Candidate['kind']): boolean {
   const isText = kind !== 'number';
   const [, ...others] = [...Map.groupBy(turns, ({ label }) => label).values()].toSorted((left, right) => right.length - left.length);
   const [runnerUp = []] = others;
@@ -93,7 +93,7 @@ function keepsPace(rows: readonly TimedRow[]): boolean {
  * Whether a measured column has a clearly different level for each label. With numeric labels, it must also vary within a label.
  * Otherwise it is only another form of the label.
  */
-function hasLevels(turns: readonly Turn[], column: number, plan: Plan, isText: boolean): boolean {
+function hasLevels(turns: readonly LabelledRow[], column: number, plan: Plan, isText: boolean): boolean {
   const within: number[] = [];
   const across: number[] = [];
   const latest = new Map<string, number>();

@@ -180,7 +180,7 @@ function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
  * If the file states a unit, adds the unit in the column's name as a competing one.
  * A single capital letter there is ignored, because it more likely names a phase.
  */
-function withRival(stated: readonly string[], name: string): readonly string[] {
+function withUnitFromName(stated: readonly string[], name: string): readonly string[] {
   const unit = stated.length === 0 ? null : unitInName(name);
   return unit === null || /^[ACFHLNS]$/.test(unit) ? stated : [...stated, unit];
 }
@@ -188,14 +188,14 @@ function withRival(stated: readonly string[], name: string): readonly string[] {
 /** Decides the kind of each sensor, in a table with one row per sensor and time. `columns` are those of the file. */
 export function settleSeries(plan: Plan, { series }: Pass, columns: readonly ColumnRecipe[], known: Known, decisions: LocalizedText[]) {
   const names = sensorNames(plan, [...series.keys()]);
-  return [...series].map(([key, sensor], place) => {
-    const name = names[place] as string;
+  return [...series].map(([key, sensor], index) => {
+    const name = names[index] as string;
     const { values, units, position } = sensor;
     const column = columns[position] as ColumnRecipe;
     const shared = plan.series?.values === undefined ? {} : { sharedName: column.name };
     if (units.size > 1) for (const unit of units) values.units.add(unit);
     const own = [...units, ...values.units];
-    const stated = withRival(own.length > 0 ? own : column.stated, name);
+    const stated = withUnitFromName(own.length > 0 ? own : column.stated, name);
     const settled = settleNumbers(name, values, stated[0] ?? null, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
     const isFromOddColumn = units.size > 0 && !unitName.test(plan.layout.names[plan.series?.unit ?? -1] ?? '') && !plan.series?.isUnfolded;
     const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
@@ -226,7 +226,7 @@ export function settle(
   const inCells = column.units.size === 1 && plan.series === null ? [...column.units] : [];
   // A title such as `Runtime (h:mm)` describes the notation, and not the seconds.
   const isDuration = plan.durations.get(position)?.isInSeconds && inCells[0] === 's';
-  const stated = isDuration ? inCells : withRival([inHeader ?? [], inCells].flat(), name);
+  const stated = isDuration ? inCells : withUnitFromName([inHeader ?? [], inCells].flat(), name);
   const unit = stated[0] ?? null;
   // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
   // The file's own columns are then not part of the dataset, so do not report decisions about them.

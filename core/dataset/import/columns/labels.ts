@@ -12,7 +12,7 @@ import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { LabelColumn, Layout, Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 import { classOf } from './cell-class.ts';
-import { type Candidate, runsApart, type TimedRow } from './interleaving.ts';
+import { type Candidate, separatesInterleavedSeries, type TimedRow } from './interleaving.ts';
 import { markIn } from './quality.ts';
 import { isValueName } from './series.ts';
 import { type ColumnSummary, isConstant } from './summary.ts';
@@ -145,7 +145,7 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
     const changes = changesIn(groups);
     const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minority)));
     if (isSure && (recurs || sharesTimes || series <= FEW_SERIES)) sure.push(column);
-    else if (!recurs || minority < 2 || !(sharesTimes || takesTurns(label, groups, minority))) continue;
+    else if (!recurs || minority < 2 || !(sharesTimes || valuesAlternate(label, groups, minority))) continue;
     else if (!sharesTimes || strength === 'unnamed') doubtful.push(column);
     keys.push(column);
   }
@@ -156,7 +156,7 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
   }
   // If names and times are inconclusive, the measured values may still reveal interleaved machines.
   for (const candidate of candidatesOf(plan, [...labels.slice(0, FAINT_MAX).map(({ column }) => column), ...faint], stretch)) {
-    if (candidate.columns.some((column) => keys.includes(column)) || !runsApart(plan, groupsOf(keys), candidate)) continue;
+    if (candidate.columns.some((column) => keys.includes(column)) || !separatesInterleavedSeries(plan, groupsOf(keys), candidate)) continue;
     keys.push(...candidate.columns);
     doubtful.push(...candidate.columns);
   }
@@ -172,7 +172,7 @@ function candidatesOf({ layout }: Plan, columns: readonly number[], rows: readon
     return values.length < 2 ? [] : [{ columns: [column], kind: !areWords(values) ? 'number' : isThing ? 'thing' : 'text' }];
   });
   const texts = singles.filter(({ kind }) => kind !== 'number').slice(0, PAIRED_MAX);
-  const pairs = texts.flatMap((first, place) => texts.slice(place + 1).map((second) => [...first.columns, ...second.columns]));
+  const pairs = texts.flatMap((first, index) => texts.slice(index + 1).map((second) => [...first.columns, ...second.columns]));
   return [...singles, ...pairs.map((pair) => ({ columns: pair, kind: 'text' as const }))];
 }
 
@@ -193,7 +193,7 @@ function changesIn(groups: readonly Cells[]): number {
  * Whether a column's values alternate, as those of machines with staggered timestamps do. A state would last longer.
  * Each group has the values for one series, in time order.
  */
-function takesTurns({ isText, strength }: LabelColumn, groups: readonly Cells[], minority: number): boolean {
+function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cells[], minority: number): boolean {
   const changes = changesIn(groups);
   if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minority;
   const values = new Set(groups.flat());

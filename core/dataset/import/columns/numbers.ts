@@ -176,12 +176,12 @@ export class NumberSummary {
       this.#smallestSize = size;
     }
     if (value.exponent >= this.#finestPlace) return;
-    let place = value.exponent;
-    for (let rest = value.digits; rest % 10n === 0n; rest /= 10n) place++;
-    if (place >= this.#finestPlace) return;
+    let index = value.exponent;
+    for (let rest = value.digits; rest % 10n === 0n; rest /= 10n) index++;
+    if (index >= this.#finestPlace) return;
     this.finest = value;
-    this.#finestPlace = place;
-    this.decimals = Math.max(0, -place);
+    this.#finestPlace = index;
+    this.decimals = Math.max(0, -index);
   }
 
   /** Lists the ranges of sizes that have no value and span a ratio of at least 2^bits, from small sizes to large ones. */
@@ -191,11 +191,11 @@ export class NumberSummary {
       if (count > 0) used.push([exponent, count]);
     });
     const total = (part: typeof used) => part.reduce((sum, [, count]) => sum + count, 0);
-    return used.flatMap(([exponent], place) => {
-      const [last = exponent] = used[place - 1] ?? [];
+    return used.flatMap(([exponent], index) => {
+      const [last = exponent] = used[index - 1] ?? [];
       if (exponent - last <= bits) return [];
       const middle = 2 ** ((exponent + last) / 2 - EXPONENT_BIAS);
-      return [{ middle, below: total(used.slice(0, place)), above: total(used.slice(place)), isOneSize: place === used.length - 1 }];
+      return [{ middle, below: total(used.slice(0, index)), above: total(used.slice(index)), isOneSize: index === used.length - 1 }];
     });
   }
 

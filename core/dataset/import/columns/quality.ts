@@ -96,8 +96,8 @@ export function qualitiesOf(
   const chosen = options.quality?.map((name) => columnNamed(layout, name));
   if (time === null && chosen === undefined) return [];
   const answers = answersIn(options);
-  const words = layout.names.map((name) => keyOf(name));
-  const beside = { hasOpc: words.some(({ word }) => isOpc(word)), hasStatistics: words.some(({ isStatistic }) => isStatistic) };
+  const keys = layout.names.map((name) => keyOf(name));
+  const beside = { hasOpc: keys.some(({ word }) => isOpc(word)), hasStatistics: keys.some(({ isStatistic }) => isStatistic) };
   return marksOf(table, values, chosen).map((mark) => {
     const counts = seen?.get(mark.column) ?? sampleCodes(layout, mark.column);
     const isState = chosen === undefined && mark.role !== 'quality' && holdsStates(counts);
@@ -174,7 +174,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
   const marks = [...Map.groupBy(columns, (column) => found[column]?.word)].flatMap(([, twins]) => {
     const isAfter = (measured[0] ?? Number.POSITIVE_INFINITY) < (twins[0] ?? 0);
     const alternates =
-      twins.length > 1 && twins.every((twin, place) => twins[place + 1] !== twin + 1 && /^\d*$/.test(found[twin]?.stem ?? ''));
+      twins.length > 1 && twins.every((twin, index) => twins[index + 1] !== twin + 1 && /^\d*$/.test(found[twin]?.stem ?? ''));
     let next = 0;
     return twins.flatMap((column): Mark[] => {
       const { role = 'quality', word = '', stem = '' } = found[column] ?? {};

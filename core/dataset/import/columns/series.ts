@@ -131,8 +131,8 @@ export function sensorNames({ series, layout }: Plan, sensors: readonly string[]
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
   if (series?.values !== undefined) return keys.map(([column, ...labels]) => splitName(layout, series, Number(column), labels));
   let names = keys.map(([first = '']) => first);
-  for (let place = 1; place < (keys[0]?.length ?? 0); place++) {
-    const longer = names.map((name, sensor) => `${name} ${keys[sensor]?.[place]}`.trim());
+  for (let index = 1; index < (keys[0]?.length ?? 0); index++) {
+    const longer = names.map((name, sensor) => `${name} ${keys[sensor]?.[index]}`.trim());
     if (new Set(longer).size > new Set(names).size) names = longer;
   }
   return names;
@@ -140,7 +140,7 @@ export function sensorNames({ series, layout }: Plan, sensors: readonly string[]
 
 /** Returns a name such as `press1 power` or `line 2 power`. It does not depend on the other machines in the file. */
 function splitName(layout: Layout, { keys }: SeriesColumns, column: number, labels: readonly string[]): string {
-  const parts = labels.map((label, place) => (/^\d+$/.test(label) ? `${nameOf(layout, keys[place] as number)} ${label}` : label));
+  const parts = labels.map((label, index) => (/^\d+$/.test(label) ? `${nameOf(layout, keys[index] as number)} ${label}` : label));
   const isRepeated = layout.names[column] !== '' && columnsNamed(layout.names, layout.names[column] ?? '')[0] !== column;
   return [...parts, nameOf(layout, column), isRepeated ? columnId(column) : ''].filter((part) => part !== '').join(' ');
 }

@@ -67,8 +67,8 @@ function describerOf(columns: readonly ColumnRecipe[]): (position: number) => nu
   const before = columns[(numbers[0]?.position ?? 0) - 1];
   const side = before !== undefined && before.kind !== 'time' && isNumber(columns.length - 1) ? 1 : -1;
   return (position) => {
-    const words = (columns[position]?.name ?? '').replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
-    const stem = /^(.+)[ _.-][^ _.-]+$/.exec(words)?.[1] ?? '';
+    const spacedName = (columns[position]?.name ?? '').replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+    const stem = /^(.+)[ _.-][^ _.-]+$/.exec(spacedName)?.[1] ?? '';
     const named = byName.get(stem) ?? byName.get(stem.replaceAll(' ', '')) ?? byName.get(`${stem}.value`);
     if (named !== undefined) return named;
     if (values.length === 1) return values[0]?.position ?? -1;

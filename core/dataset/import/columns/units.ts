@@ -85,9 +85,9 @@ export function optionsForLater({ recipe }: Reading, given: ImportOptions): Impo
 function distinctUnits({ stated, name }: ColumnRecipe): readonly string[] {
   const kept: string[] = [];
   for (const spelling of stated) {
-    const place = kept.findIndex((other) => covers(other, spelling, name) || covers(spelling, other, name));
-    if (place < 0) kept.push(spelling);
-    else if (!covers(spelling, kept[place] as string, name)) kept[place] = spelling;
+    const index = kept.findIndex((other) => covers(other, spelling, name) || covers(spelling, other, name));
+    if (index < 0) kept.push(spelling);
+    else if (!covers(spelling, kept[index] as string, name)) kept[index] = spelling;
   }
   return kept;
 }
@@ -186,7 +186,7 @@ function unitQuestion(
   const optionOf = (unit: string): ImportOptions => ({
     units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])),
   });
-  const choices: LocalizedText[] = units.map(choiceWords);
+  const choices: LocalizedText[] = units.map(describeUnitChoice);
   const importOptions = units.map(optionOf);
   if (!units.includes(assumed)) {
     choices.push(assumed === '' ? say`no unit` : say`do not convert`);
@@ -202,7 +202,7 @@ function unitQuestion(
   };
 }
 
-function choiceWords(unit: string): Sentence {
+function describeUnitChoice(unit: string): Sentence {
   if (unit === 'g₀') return say`standard gravity`;
   if (unit === 'hm³') return say`million m³`;
   if (unit === 'K' || unit === 'Δ°F') return say`differences in ${unit}`;

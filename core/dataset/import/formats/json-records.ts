@@ -19,7 +19,7 @@ interface List {
 }
 
 /** The location of the records in the text. */
-export interface RecordPlace {
+export interface RecordLocation {
   /** The number of characters before the first record. */
   readonly start: number;
   /** The keys that lead to the list. */
@@ -108,7 +108,7 @@ export class RecordReader {
 }
 
 /** Finds where the records are, given the beginning of a JSON file. Returns null if there is no list of records to stream. */
-export function placeOf(text: string): RecordPlace | null {
+export function locateRecords(text: string): RecordLocation | null {
   if (/^\s*\{[^\n]*\}\s*\n\s*\{/.test(text) || /^\s*\[[^\n]*\]\s*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
   if (pandasSplit.test(text)) return null;
   const lists = listsIn(text).filter(({ first }) => first === '{' || first === '[');
@@ -205,7 +205,7 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
 function indexedLists(value: Json): Lists | null {
   if (!isObject(value)) return null;
   const parts = Object.entries(value).filter((part): part is [string, JsonObject] => isObject(part[1]));
-  const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, place) => key === String(place));
+  const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, position) => key === String(position));
   const areTimes = (all: readonly string[]) => all.length > 0 && all.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
   const values = parts.reduce((sum, [, cells]) => sum + Object.keys(cells).length, 0);
   const firstKeys = Object.keys(parts[0]?.[1] ?? {});

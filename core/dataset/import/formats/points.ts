@@ -57,7 +57,7 @@ const float = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?$/;
 const whole = /^(?:-?\d{1,20}i|\d{1,20}u)$/;
 const stamp = /^-?\d{1,19}$/;
 const part = /((?:[^\\,=]|\\.)+)=((?:[^\\,]|\\.)+)(?:,(?!$)|$)/gsy;
-const words = new Map<string, number>([
+const booleanLiterals = new Map<string, number>([
   ...['t', 'T', 'true', 'True', 'TRUE'].map((word) => [word, 1] as const),
   ...['f', 'F', 'false', 'False', 'FALSE'].map((word) => [word, 0] as const),
 ]);
@@ -269,7 +269,7 @@ function unescaped(raw: string): string {
 /** Returns NaN for a number that is not finite, and null for a word that is no number. */
 function numberOf(word: string): Exclude<ReadingValue, string> | null {
   if (float.test(word)) return Number(word);
-  if (!whole.test(word)) return words.get(word) ?? (/^[-+]?(?:nan|inf|infinity)$/i.test(word) ? Number.NaN : null);
+  if (!whole.test(word)) return booleanLiterals.get(word) ?? (/^[-+]?(?:nan|inf|infinity)$/i.test(word) ? Number.NaN : null);
   const number = Number(word.slice(0, -1));
   return Number.isSafeInteger(number) ? number : { digits: BigInt(word.slice(0, -1)), exponent: 0 };
 }

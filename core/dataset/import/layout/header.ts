@@ -107,9 +107,9 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   const named = labelled.findIndex((row) => isTitled(row, classes) && !isProperty(row));
   const described = named < 0 ? [] : labelled.slice(named);
   const candidates = above.filter(
-    (row, place) =>
+    (row, index) =>
       described.includes(row) ||
-      (place >= above.length - HEADER_ROWS_MAX &&
+      (index >= above.length - HEADER_ROWS_MAX &&
         (row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width) &&
         (Math.abs(row.cells.length - width) < 2 || row.cells.every((cell) => classOf(cell) !== 'number'))),
   );

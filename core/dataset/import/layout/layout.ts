@@ -144,8 +144,8 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
   // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
-  const words = namesOf(header, above, classes, delimiter);
-  const names = words.length > usualWidth && phrases?.length === usualWidth ? phrases : words;
+  const headerNames = namesOf(header, above, classes, delimiter);
+  const names = headerNames.length > usualWidth && phrases?.length === usualWidth ? phrases : headerNames;
   const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
@@ -242,8 +242,8 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   if (start < 0) return 0;
   const time = classes.indexOf('time');
   // Skip rows of numbers above the name of the time column, because they describe the channels, as in `,,Channel,1,2`.
-  const next = rows.findIndex(({ cells }, place) => place >= start && Boolean(cells[time]));
-  const timed = rows.findIndex((row, place) => place >= next && classOf(row.cells[time] ?? '') === 'time');
+  const next = rows.findIndex(({ cells }, index) => index >= start && Boolean(cells[time]));
+  const timed = rows.findIndex((row, index) => index >= next && classOf(row.cells[time] ?? '') === 'time');
   if (!isHeaderKnown && next > start && timed > next && timeName.test(rows[timed - 1]?.cells[time] ?? '')) start = timed;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
@@ -251,9 +251,9 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
   // Also include the rows from before a logger's clock was set, which repeat one word in place of the time.
   // Labels such as `Gain` do not repeat.
-  const isUnset = (place: number) => {
-    const { cells } = rows[place] as Row;
-    const repeats = [place - 1, place + 1].some((other) => Boolean(cells[time]) && rows[other]?.cells[time] === cells[time]);
+  const isUnset = (index: number) => {
+    const { cells } = rows[index] as Row;
+    const repeats = [index - 1, index + 1].some((other) => Boolean(cells[time]) && rows[other]?.cells[time] === cells[time]);
     return repeats && cells.length === classes.length && agrees({ line: 0, cells: cells.with(time, '') }, classes);
   };
   while (start > 0 && (isData(rows[start - 1] as Row) || isUnset(start - 1))) start--;

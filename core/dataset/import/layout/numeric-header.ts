@@ -16,7 +16,7 @@ export function isNumericHeader([first = [], ...rest]: readonly (readonly string
   const hasOtherCorner = corner !== below && rest.every((cells) => classOf(cells[0] ?? '') === below);
   if (hasOtherCorner && (corner === 'text' || below === 'time')) return true;
   const values = first.map(numberIn);
-  const rises = values.filter(Number.isFinite).every((value, place, all) => place === 0 || value > (all[place - 1] as number));
+  const rises = values.filter(Number.isFinite).every((value, index, all) => index === 0 || value > (all[index - 1] as number));
   const misfits = values.map((value, column) => {
     const others = rest.map((cells) => numberIn(cells[column] ?? '')).filter(Number.isFinite);
     if (others.length < ROWS_MIN) return false;

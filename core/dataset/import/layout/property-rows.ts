@@ -26,7 +26,7 @@ export function afterProperties(rows: readonly Row[], start: number, classes: re
   // Such words repeat, and do not occur in a column whose numbers only rise.
   if (new Set(labels).size < count || labels.some((label) => below.includes(label))) return start;
   const values = below.filter((cell) => classOf(cell) === 'number').map((cell) => Number(cell.replace(',', '.')));
-  const isAxis = values.length > 2 && values.every((value, place) => place === 0 || value > (values[place - 1] as number));
+  const isAxis = values.length > 2 && values.every((value, index) => index === 0 || value > (values[index - 1] as number));
   return isAxis || count > 2 || labels.some((label) => propertyLabel.test(label) || unitsLabel.test(label)) ? start + count : start;
 }
 

@@ -23,16 +23,16 @@ interface RecorderHeader {
 export function recorderHeader(above: readonly Row[], classes: readonly CellClass[], found: Row | null): RecorderHeader | null {
   const foot = above.at(-1);
   if (foot === undefined || !timeName.test(foot.cells[0] ?? '') || foot.cells.some((cell) => classOf(cell) === 'time')) return null;
-  const stub = stubOf(above, foot, classes);
-  const channels = classes.length - stub;
+  const leadingColumns = countLeadingColumns(above, foot, classes);
+  const channels = classes.length - leadingColumns;
   const filled = (cells: readonly string[]) => cells.filter((cell) => cell !== '');
-  const ofChannels = ({ cells }: Row) => filled(cells.slice(stub));
-  const labelOf = ({ cells }: Row) => filled(cells.slice(0, stub)).join(' ');
+  const ofChannels = ({ cells }: Row) => filled(cells.slice(leadingColumns));
+  const labelOf = ({ cells }: Row) => filled(cells.slice(0, leadingColumns)).join(' ');
   const isUnits = (row: Row) =>
     unitsLabel.test(labelOf(row)) || ofChannels(row).filter((cell) => isUnit(unitInCell(cell) ?? '')).length * 2 > ofChannels(row).length;
   const describes = (row: Row) =>
     Math.abs(row.cells.length - classes.length) < 2 &&
-    filled(row.cells.slice(0, stub)).length <= 1 &&
+    filled(row.cells.slice(0, leadingColumns)).length <= 1 &&
     row.cells.every((cell) => classOf(cell) !== 'time');
   if (channels < 1 || (!isUnits(foot) && ofChannels(foot).length > 0 && new Set(ofChannels(foot)).size === ofChannels(foot).length))
     return null;
@@ -41,7 +41,7 @@ export function recorderHeader(above: readonly Row[], classes: readonly CellClas
     (row) => !isUnits(row) && !propertyLabel.test(labelOf(row)) && ofChannels(row).some((cell) => classOf(cell) === 'text'),
   );
   const isChannelRow = found !== null && worded.includes(found);
-  if (isChannelRow && classes.slice(0, stub).every((kind) => kind === 'time')) return null;
+  if (isChannelRow && classes.slice(0, leadingColumns).every((kind) => kind === 'time')) return null;
   if (found === foot && ofChannels(foot).length > 0) return null;
   const distinct = (row: Row) => new Set(ofChannels(row)).size;
   const isTags = (row: Row) => namesLabel.test(labelOf(row)) && !/^(channels?|kanal)\W*$/i.test(labelOf(row));
@@ -52,12 +52,12 @@ export function recorderHeader(above: readonly Row[], classes: readonly CellClas
     names,
     units: [...block, foot].find(isUnits) ?? null,
     // A channel without a tag keeps its number.
-    cells: classes.map((_, column) => (column < stub ? foot.cells[column] : names.cells[column] || fullest?.cells[column]) ?? ''),
+    cells: classes.map((_, column) => (column < leadingColumns ? foot.cells[column] : names.cells[column] || fullest?.cells[column]) ?? ''),
   };
 }
 
 /** Returns the number of columns before the first channel. */
-function stubOf(above: readonly Row[], foot: Row, classes: readonly CellClass[]): number {
+function countLeadingColumns(above: readonly Row[], foot: Row, classes: readonly CellClass[]): number {
   const named = foot.cells.findLastIndex((cell) => cell !== '') + 1;
   if (named < classes.length) return named;
   const times = classes.findIndex((kind) => kind !== 'time');

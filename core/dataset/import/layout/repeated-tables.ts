@@ -20,12 +20,12 @@ export async function piecesOf(
 ): Promise<readonly Piece[] | null> {
   const plans = await plansOf(source, tables, importOptions);
   const pieces: Piece[] = [];
-  for (const [place, table] of tables.entries()) {
+  for (const [index, table] of tables.entries()) {
     const plan = plans.get(table.header) as Plan;
     if (plan.time === null || plan.series !== null || table.firstRow.length > plan.layout.width + 1) return null;
     const { parts } = plan.time;
     const columns = [...plan.layout.names.keys()].filter((column) => parts.every((part) => part.column !== column));
-    const bottom = (tables[place + 1]?.top ?? Number.POSITIVE_INFINITY) - 1;
+    const bottom = (tables[index + 1]?.top ?? Number.POSITIVE_INFINITY) - 1;
     pieces.push({
       top: table.dataLine,
       bottom,
@@ -38,10 +38,10 @@ export async function piecesOf(
   const units = new Map<string, Set<string | null>>();
   for (const { names, plan } of pieces)
     for (const [column, name] of names) units.set(name, (units.get(name) ?? new Set()).add(plan.layout.units[column] ?? null));
-  return pieces.map((piece, place) => {
+  return pieces.map((piece, index) => {
     const fullName = (name: string, column: number) => {
       const unit = (units.get(name)?.size ?? 0) > 1 ? piece.plan.layout.units[column] : null;
-      return [labels.get(name)?.[place], name, unit && `[${unit}]`].filter(Boolean).join(' ');
+      return [labels.get(name)?.[index], name, unit && `[${unit}]`].filter(Boolean).join(' ');
     };
     return { ...piece, names: new Map([...piece.names].map(([column, name]) => [column, fullName(name, column)])) };
   });
@@ -59,7 +59,7 @@ async function plansOf(source: RowSource, tables: readonly FoundTable[], importO
   });
   // Drop the options that give line numbers, because these differ from table to table.
   const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = importOptions;
-  return new Map(models.map(({ header }, place) => [header, planOf({ ...source, first: samples[place] ?? [], last: [] }, shared)]));
+  return new Map(models.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]));
 }
 
 /** Elapsed times count from the start that the table's own titles give. */
@@ -74,15 +74,15 @@ function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, importOpt
  */
 function labelsOf(tables: readonly FoundTable[], pieces: readonly Piece[]): ReadonlyMap<string, readonly string[]> {
   const ends = timesOf(tables.flatMap(({ firstRow, lastRow }) => [firstRow, lastRow]));
-  const spans = pieces.map(({ time }, place) => {
-    const [first = 0, last = 0] = ends.slice(2 * place, 2 * place + 2).map((end) => {
+  const spans = pieces.map(({ time }, index) => {
+    const [first = 0, last = 0] = ends.slice(2 * index, 2 * index + 2).map((end) => {
       return isElapsed(time) ? time.start.seconds + (end * time.step) / 10 ** time.decimals : end;
     });
-    return { place, from: Math.min(first, last), to: Math.max(first, last) };
+    return { place: index, from: Math.min(first, last), to: Math.max(first, last) };
   });
   const depth = Math.max(...tables.slice(1).map(({ titles }) => titles.length));
   const titled = Array.from({ length: depth }, (_, up) => tables.map(({ titles }) => titles.at(-1 - up) ?? ''));
-  const numbered = tables.map((_, place) => `table ${place + 1}`);
+  const numbered = tables.map((_, index) => `table ${index + 1}`);
   const labelFor = (name: string): readonly string[] => {
     const own = spans.filter(({ place }) => [...(pieces[place]?.names.values() ?? [])].includes(name)).toSorted((a, b) => a.from - b.from);
     const count = (labels: readonly string[]) => new Set(own.map(({ place }) => labels[place])).size;

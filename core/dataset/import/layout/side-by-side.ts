@@ -27,7 +27,7 @@ function firstOf({ parts }: TimePlan): number {
   return columns.find((column) => !columns.includes(column - 1)) ?? 0;
 }
 
-const wordsOf = (name: string): readonly string[] => name.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
+const splitIntoWords = (name: string): readonly string[] => name.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
 
 /** Finds time columns that alternate with columns of values. Returns null if the table has no such pattern. */
 export function sidesOf(plan: Plan): Sides | null {
@@ -44,8 +44,8 @@ export function sidesOf(plan: Plan): Sides | null {
   const isTimeLast = isAlike && firstOf(axes[0] as TimePlan) > 0 && taken.has(layout.width - 1);
   const edges = axes.map((axis) => (isTimeLast ? firstOf(axis) + axis.parts.length : firstOf(axis)));
   const [lefts, rights] = isTimeLast ? [[0, ...edges], edges] : [edges.with(0, 0), [...edges.slice(1), layout.width]];
-  const pieces = axes.map((axis, place) => {
-    const isOwn = (column: number) => column >= (lefts[place] as number) && column < (rights[place] as number);
+  const pieces = axes.map((axis, index) => {
+    const isOwn = (column: number) => column >= (lefts[index] as number) && column < (rights[index] as number);
     const columns = [...layout.names.keys()].filter(
       (column) => isOwn(column) && isFilled(column) && !axis.parts.some((part) => part.column === column),
     );
@@ -54,7 +54,9 @@ export function sidesOf(plan: Plan): Sides | null {
   if (pieces.some(({ names }) => names.size === 0)) return null;
   // `Pump time` belongs to `Pump flow`. An empty column also separates two tables.
   const isPaired = ({ time: axis, names }: Piece) =>
-    wordsOf(timeTitle(plan, axis)).some((word) => !timeName.test(word) && [...names.values()].some((name) => wordsOf(name).includes(word)));
+    splitIntoWords(timeTitle(plan, axis)).some(
+      (word) => !timeName.test(word) && [...names.values()].some((name) => splitIntoWords(name).includes(word)),
+    );
   return { plan, pieces, isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstOf(piece.time) - 1)) };
 }
 
@@ -65,7 +67,7 @@ export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): P
   const { layout } = plan;
   const [main, ...others] = pieces.map(({ time }) => time.parts.map(({ column }) => column)) as [number[], ...number[][]];
   const differs = (cells: readonly string[]) =>
-    others.some((columns) => columns.some((column, place) => cells[column] && cells[column] !== cells[main[place] ?? -1]));
+    others.some((columns) => columns.some((column, index) => cells[column] && cells[column] !== cells[main[index] ?? -1]));
   if (layout.sample.some(differs)) return true;
   let found = false;
   await source.rows((cells, line) => {
@@ -80,14 +82,14 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
   const choices = [
     say`keep each value at the time of its own table`,
     say`use one time for the whole line`,
-    ...pieces.map(({ names }, place) => say`read only table ${place + 1} (${[...names.values()].slice(0, 3).join(', ')})`),
+    ...pieces.map(({ names }, index) => say`read only table ${index + 1} (${[...names.values()].slice(0, 3).join(', ')})`),
   ];
   const question: Question = {
     topic: ['side-by-side'],
     about: say`The file seems to hold tables side by side, each with its own times. How should they be read?`,
     choices,
     suggested: choices[choice === 'all' ? 0 : 1] as LocalizedText,
-    answers: (['all', 'none', ...pieces.map((_, place) => place + 1)] as const).map((sideBySide) => ({ sideBySide })),
+    answers: (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide })),
   };
   const asking = { ...source, questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])] };
   if (choice === 'none') return asking;

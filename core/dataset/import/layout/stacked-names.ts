@@ -19,19 +19,21 @@ export function stackedNames(own: readonly string[], headerLine: number, others:
   const named = own.filter((name) => name !== '');
   const repeated = named.filter((name) => columnsNamed(own, name).length > 1);
   if (repeated.length === 0 || repeated.length * 2 < named.length) return { names: own, rows: [], flags: new Set() };
-  const isWords = ({ cells }: Row) => cells.length * 2 > own.length && cells.every((cell) => classOf(cell) !== 'time');
-  const below = others.filter((row) => row.line > headerLine && isWords(row));
-  const above = others.filter((row) => row.line < headerLine && row.line >= headerLine - 3 && isWords(row)).toReversed();
+  const mayHoldNames = ({ cells }: Row) => cells.length * 2 > own.length && cells.every((cell) => classOf(cell) !== 'time');
+  const below = others.filter((row) => row.line > headerLine && mayHoldNames(row));
+  const above = others.filter((row) => row.line < headerLine && row.line >= headerLine - 3 && mayHoldNames(row)).toReversed();
   let names = own;
   const rows: Row[] = [];
   for (const row of [...below, ...above]) {
     const isAbove = row.line < headerLine;
     // A title above the names is merged over the columns to its right.
-    const words: string[] = [];
-    for (const column of own.keys()) words.push(row.cells[column] || (isAbove ? (words.at(-1) ?? '') : ''));
+    const nameParts: string[] = [];
+    for (const column of own.keys()) nameParts.push(row.cells[column] || (isAbove ? (nameParts.at(-1) ?? '') : ''));
     const longer = names.map((name, column) => {
       const isClear = name !== '' && columnsNamed(own, own[column] as string).length === 1;
-      return isClear || (isAbove && name === '') ? name : (isAbove ? `${words[column]} ${name}` : `${name} ${words[column]}`).trim();
+      return isClear || (isAbove && name === '')
+        ? name
+        : (isAbove ? `${nameParts[column]} ${name}` : `${name} ${nameParts[column]}`).trim();
     });
     if (new Set(longer).size <= new Set(names).size) continue;
     names = longer;

@@ -40,7 +40,7 @@ const HASH = 0x23;
 const NINE = 0x39;
 const scanner = new TimeScanner();
 /** Matches the parts of a title that can change within one table, such as dates and page numbers. */
-const passing =
+const variableTitleParts =
   /\d{1,4}[-./年]\d\d?[-./月]\d{1,4}日?|T?\d\d?:\d\d[\d:.]*(?: ?[AP]M)?|(?:page|seite|day|tag|week|woche) \d+(?![-./\d])(?: ?(?:of|von|\/) ?\d+)?|continued|fortsetzung|for \d+ hours|\b(?:mon|tues|wednes|thurs|fri|satur|sun)day\b/gi;
 
 /** Finds the tables in a stream of rows. For speed, it classifies cells only where the rows of data are interrupted. */
@@ -55,7 +55,7 @@ export class TableFinder {
 
   /** The tables found so far. If the first table has only one row, it is treated as metadata and left out. */
   get tables(): readonly FoundTable[] {
-    return this.#found.filter(({ rows, header }, place) => place > 0 || rows > 1 || header === this.#found[1]?.header);
+    return this.#found.filter(({ rows, header }, position) => position > 0 || rows > 1 || header === this.#found[1]?.header);
   }
 
   /** @throws AppError `DATASET_TOO_LARGE` */
@@ -112,7 +112,7 @@ export class TableFinder {
       this.#firstName = header.findLast(({ cells }) => timeName.test(cells[0] ?? ''))?.cells[0] ?? header.at(-1)?.cells[0];
     }
     this.#beginsWithDigit = /^\d/.test(row.cells[0] ?? '');
-    const place = {
+    const position = {
       top: gap.top,
       dataLine: row.line,
       bottom: row.line,
@@ -121,7 +121,7 @@ export class TableFinder {
       lastRow: row.cells,
       lastLine: row.line,
     };
-    this.#found.push({ ...place, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
+    this.#found.push({ ...position, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
   }
 }
 
@@ -154,7 +154,7 @@ function headerIn(rows: readonly Row[], width: number): readonly Row[] {
 function titleOf(row: Row): string[] {
   const text = filled(row).join(' ');
   const title = text
-    .replaceAll(passing, '')
+    .replaceAll(variableTitleParts, '')
     .replaceAll(/^[\s\p{P}=]+|[\s,:;=-]+$/gu, '')
     .replaceAll(/\s+/g, ' ');
   return title === '' || classOf(text) === 'time' ? [] : [title];

@@ -35,17 +35,17 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
   const isAlike = tables.every(({ header }) => header === tables[0]?.header);
   const choice = table ?? suggestion(tables, pieces !== null, isAlike, importOptions);
   const listed = tables.slice(0, LISTED_MAX).map(({ top, bottom, rows }) => ({ top, bottom, rows }));
-  const wordsOf = (each: typeof choice): LocalizedText => {
+  const describeChoice = (each: typeof choice): LocalizedText => {
     if (typeof each === 'number') return say`table ${each} (lines ${tables[each - 1]?.top ?? 0} to ${tables[each - 1]?.bottom ?? 0})`;
     return each === 'all' ? say`all tables, joined by their times` : say`all rows as one table`;
   };
   const joins = [...(pieces === null ? [] : (['all'] as const)), ...(isAlike ? (['none'] as const) : [])];
-  const choices = [...new Set([...joins, ...listed.map((_, place) => place + 1), choice])];
+  const choices = [...new Set([...joins, ...listed.map((_, index) => index + 1), choice])];
   const question: Question = {
     topic: ['table'],
     about: say`Which table holds the data?`,
-    choices: choices.map(wordsOf),
-    suggested: wordsOf(choice),
+    choices: choices.map(describeChoice),
+    suggested: describeChoice(choice),
     answers: choices.map((each) => ({ table: each })),
   };
   const withDecision = (decision: LocalizedText): RowSource => ({
@@ -69,7 +69,7 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
     left: 0,
     right: Number.POSITIVE_INFINITY,
   };
-  return cut(withDecision(say`The file holds ${tables.length} tables. Only ${wordsOf(choice)} is read.`), range);
+  return cut(withDecision(say`The file holds ${tables.length} tables. Only ${describeChoice(choice)} is read.`), range);
 }
 
 /**
@@ -84,7 +84,7 @@ function suggestion(
 ): NonNullable<ImportOptions['table']> {
   const hasTitles = new Set(tables.slice(1).flatMap(({ titles }) => titles)).size > 0;
   const restarts = tables.some(
-    ({ overlaps, firstRow }, place) => overlaps && (hasTitles || firstRow[0] === tables[place - 1]?.firstRow[0]),
+    ({ overlaps, firstRow }, index) => overlaps && (hasTitles || firstRow[0] === tables[index - 1]?.firstRow[0]),
   );
   // Tables with a column of sensors cannot be joined, and need not be.
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));

@@ -41,7 +41,7 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   // Times stay as written if all tables write them alike. The whole file then settles the order of day and month, and the zone.
   const isAsWritten = importOptions.time === undefined && !isElapsed(model.time) && new Set(pieces.map(shapeOf)).size === 1;
   const names = isAsWritten
-    ? timeNames(model).map((_, place) => sharedWords(pieces.map((piece) => timeNames(piece)[place] ?? '')))
+    ? timeNames(model).map((_, index) => sharedWords(pieces.map((piece) => timeNames(piece)[index] ?? '')))
     : ['time'];
   const units = isAsWritten ? model.time.parts.map(({ column }) => model.plan.layout.units[column] ?? null) : [null];
   const decisions: LocalizedText[] = [...source.decisions];
@@ -60,15 +60,15 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   const tallies = () => gaps.flatMap((each) => each.tallies);
   let levels: Promise<readonly Gaps['levels'][]> | undefined;
   const unfolder = (sink: RowSink, known: readonly Gaps['levels'][] = []): RowSink => {
-    gaps = pieces.map((piece, place) => gapsOf(piece, known[place]));
+    gaps = pieces.map((piece, index) => gapsOf(piece, known[index]));
     const writers = pieces.map((piece) => writerOf(piece, isAsWritten, sink));
     let next = 0;
     skipped = 0;
     return (cells, line) => {
       while (line > (pieces[next]?.bottom ?? line)) next++;
       if (next > 0 && line < (pieces[next]?.top ?? 0) && cells.some((cell) => cell.trim() !== '')) skipped++;
-      for (let place = next; line >= (pieces[place]?.top ?? line + 1); place++)
-        if (!writers[place]?.((gaps[place] as Gaps).apply(cells), line)) skipped++;
+      for (let index = next; line >= (pieces[index]?.top ?? line + 1); index++)
+        if (!writers[index]?.((gaps[index] as Gaps).apply(cells), line)) skipped++;
     };
   };
   const first: Row[] = [];
@@ -107,7 +107,7 @@ async function levelsOf(source: RowSource, pieces: readonly Piece[]): Promise<re
   let next = 0;
   await source.rows((cells, line) => {
     while (line > (pieces[next]?.bottom ?? line)) next++;
-    for (let place = next; line >= (pieces[place]?.top ?? line + 1); place++) surveys[place]?.survey(cells);
+    for (let index = next; line >= (pieces[index]?.top ?? line + 1); index++) surveys[index]?.survey(cells);
   });
   return surveys.map(({ levels }) => levels);
 }

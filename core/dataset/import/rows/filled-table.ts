@@ -26,7 +26,7 @@ export interface TableChoices {
 }
 
 /** The destination of a table. */
-export interface TableRoom {
+export interface TableDestination {
   /** Receives the next block of rows, one array per column. The caller reuses the arrays afterwards, so `put` must copy what it keeps. */
   put(block: readonly Cells[]): void;
   readonly scratch: Scratch;
@@ -44,14 +44,16 @@ export interface TableFacts {
 export async function fillTable(
   { recipe, rows }: Reading,
   choices: TableChoices,
-  room: TableRoom,
+  room: TableDestination,
 ): Promise<TableFacts & { readonly outliers: ColumnOutliers[] }> {
   const { plan } = recipe;
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
   const isLong = recipe.series.size > 0 && plan.series !== null;
   const time = timeOf(recipe);
   const isTimePart = (position: number) => plan.time?.parts.some(({ column }) => column === position) === true;
-  const chosen = (isLong ? [...recipe.series.values()] : recipe.columns).filter((_, place) => choices.columns?.has(place) ?? true);
+  const chosen = (isLong ? [...recipe.series.values()] : recipe.columns).filter(
+    (_, columnIndex) => choices.columns?.has(columnIndex) ?? true,
+  );
   const recipes = isLong ? chosen : chosen.filter(({ position }) => !isTimePart(position));
   const columnCount = recipes.length + (time === null ? 0 : 1);
   if (columnCount > COLUMNS_MAX) throw tooManyColumns(columnCount, COLUMNS_MAX);
@@ -64,16 +66,16 @@ export async function fillTable(
     all.map(({ kind }) => kind),
     room.put,
   );
-  const places = columns.map((_, place) => (time !== null && place >= timeIndex ? place + 1 : place));
+  const columnIndexes = columns.map((_, columnIndex) => (time !== null && columnIndex >= timeIndex ? columnIndex + 1 : columnIndex));
   const outliers = new Map<number, ColumnOutliers>();
-  const write = (column: ColumnCells, place: number, cells: readonly string[], row: number): void => {
+  const write = (column: ColumnCells, columnIndex: number, cells: readonly string[], row: number): void => {
     const before = column.outliers;
-    if (column.kind === 'number') blocks.setInteger(place, column.integer(cells));
-    else blocks.setText(place, column.text(cells));
-    if (column.outliers > before) addOutlier(outliers, place, row, true);
+    if (column.kind === 'number') blocks.setInteger(columnIndex, column.integer(cells));
+    else blocks.setText(columnIndex, column.text(cells));
+    if (column.outliers > before) addOutlier(outliers, columnIndex, row, true);
   };
   const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
-  const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, places[index] as number] as const]));
+  const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, columnIndexes[index] as number] as const]));
   const shared = new SharedRows();
   await eachRowInOrder(recipe, room.scratch, (cells, moment) => {
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
@@ -85,7 +87,8 @@ export async function fillTable(
     if (isLong) {
       const found = bySensor.get(sensor);
       if (found !== undefined) write(...found, cells, row);
-    } else for (let index = 0; index < columns.length; index++) write(columns[index] as ColumnCells, places[index] as number, cells, row);
+    } else
+      for (let index = 0; index < columns.length; index++) write(columns[index] as ColumnCells, columnIndexes[index] as number, cells, row);
   });
   blocks.end();
   return { columns: all.map((column) => column.describe()), rows: blocks.rows, outliers: [...outliers.values()] };
@@ -143,7 +146,7 @@ interface Block {
 class OpenBlocks {
   rows = 0;
   readonly #kinds: readonly ('number' | 'text')[];
-  readonly #put: TableRoom['put'];
+  readonly #put: TableDestination['put'];
   readonly #open: Block[] = [];
   #spare: Block | undefined;
   #rowsWritten = 0;
@@ -151,7 +154,7 @@ class OpenBlocks {
   #block: Block = { cells: [], halves: [] };
   #at = 0;
 
-  constructor(kinds: readonly ('number' | 'text')[], put: TableRoom['put']) {
+  constructor(kinds: readonly ('number' | 'text')[], put: TableDestination['put']) {
     this.#kinds = kinds;
     this.#put = put;
   }

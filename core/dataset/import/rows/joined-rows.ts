@@ -82,7 +82,9 @@ export function joinedRows(
   const stranger = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
   if (stranger !== undefined && importOptions.zone === undefined) throw otherZone(stranger.name, (zoned[0] as Part).name);
   const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
-  const ordered = parts.map((part, place) => ({ part, place, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
+  const ordered = parts
+    .map((part, index) => ({ part, place: index, begin: beginOf(part) }))
+    .toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
     ...(sharesTime ? [say`The time columns of the files have different names. They are joined as "${timeName}".`] : []),
@@ -96,7 +98,7 @@ export function joinedRows(
     const { name, source, plan, places } = part;
     const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
-      const notes = await named(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line)));
+      const notes = await withFileNameInErrors(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line)));
       const skipped = rowDecisions({ ...notes, shortRows: 0, firstMisdated: null, hasSpans: false });
       leftOut.set(
         part,
@@ -139,7 +141,7 @@ function thinned<Row>(sample: readonly Row[], files: number): readonly Row[] {
   return sample.slice(0, Math.max(SAMPLE_ROWS_MIN, SAMPLE_ROWS_MAX / files));
 }
 
-export async function named<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+export async function withFileNameInErrors<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
   } catch (error) {
@@ -172,8 +174,8 @@ export function joinedNames([first = [], ...others]: readonly (readonly string[]
 function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName: string | null) {
   const partIn = ({ time }: Plan, column: number) =>
     timeName === null ? -1 : (time?.parts.findIndex((part) => part.column === column) ?? -1);
-  const described = files.map((file, place) => {
-    const plan = plans[place] as Plan;
+  const described = files.map((file, fileIndex) => {
+    const plan = plans[fileIndex] as Plan;
     const units = plan.layout.units.map((unit, column) =>
       partIn(plan, column) >= 0 ? null : (unit ?? unitInLegend(legendOf(plan.layout, column) ?? '')),
     );
@@ -203,8 +205,8 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
   );
   const names = joinedNames(headers.map((header) => header.filter((title) => title !== null)));
   if (headers.reduce((sum, { length }) => sum + names.length - length, 0) > LACKING_MAX) throw tooManyGaps(files.length, names.length);
-  const parts = described.map((part, place): Part => {
-    const header = headers[place] ?? [];
+  const parts = described.map((part, fileIndex): Part => {
+    const header = headers[fileIndex] ?? [];
     return { ...part, places: names.map((title, column) => (header[column] === title ? column : (columnsNamed(header, title)[0] ?? -1))) };
   });
   const units = names.map((_, column) => parts.map((part) => part.units[part.places[column] as number]).find(Boolean) ?? null);
@@ -261,7 +263,7 @@ function sureMarkOf({ source, plan: { mark, openNumber, layout } }: Part): Decim
 function withMark(part: Part, mark: DecimalMark, arrange: Arranger): Arranger {
   const own = sureMarkOf(part) ?? mark;
   if (own === mark) return arrange;
-  const isTime = part.places.map((place) => part.plan.time?.parts.some(({ column }) => column === place));
+  const isTime = part.places.map((ownColumn) => part.plan.time?.parts.some(({ column }) => column === ownColumn));
   const swapped = (cell: string) => cell.replaceAll(/[.,]/g, (sign) => (sign === '.' ? ',' : '.'));
   return (cells) => arrange(cells).map((cell, column) => (isTime[column] || parseNumber(cell.trim(), own) === null ? cell : swapped(cell)));
 }
@@ -283,14 +285,14 @@ function isCounted({ time }: Plan): boolean {
  * The returned function also converts elapsed times to absolute times, because each file has its own start time.
  */
 function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
-  const isOrdered = places.every((place, column) => place === column);
-  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cellAt(cells, place));
+  const isOrdered = places.every((ownColumn, column) => ownColumn === column);
+  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((ownColumn) => cellAt(cells, ownColumn));
   const timeOf = timeWriterOf(plan);
   const column = plan.time?.parts[0]?.column;
-  return (cells) => places.map((place) => (place === column ? timeOf(cells) : cellAt(cells, place)));
+  return (cells) => places.map((ownColumn) => (ownColumn === column ? timeOf(cells) : cellAt(cells, ownColumn)));
 }
 
 /** Returns a cell, or an empty string for the index -1. Reading an array at -1 is many times slower than this test. */
-function cellAt(cells: readonly string[], place: number): string {
-  return place < 0 ? '' : (cells[place] ?? '');
+function cellAt(cells: readonly string[], index: number): string {
+  return index < 0 ? '' : (cells[index] ?? '');
 }

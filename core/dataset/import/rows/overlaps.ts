@@ -122,8 +122,8 @@ type FileTest = (left: JoinedFile, right: JoinedFile) => boolean;
 /** Finds two spans of one group that overlap. Two days that only share the row at midnight do not. */
 function overlapIn(groups: Iterable<readonly Span[]>, counts: FileTest, share = 0): Pair | undefined {
   for (const own of groups)
-    for (const [place, left] of own.entries())
-      for (let next = place + 1; next < own.length && (own[next] as Span).first <= left.last; next++) {
+    for (const [index, left] of own.entries())
+      for (let next = index + 1; next < own.length && (own[next] as Span).first <= left.last; next++) {
         const right = own[next] as Span;
         const common = Math.min(left.last, right.last) - right.first;
         const shorter = Math.min(left.last - left.first, right.last - right.first);
@@ -149,7 +149,7 @@ function byPrecedence(left: JoinedFile, right: JoinedFile): number {
 
 function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question {
   const [earlier, later] = pair.map(({ file }) => file).toSorted(byPrecedence) as [JoinedFile, JoinedFile];
-  const words = {
+  const choiceTexts = {
     sensors: say`other sensors, each with its own columns`,
     correction: say`a correction, in which ${later.name} replaces values of the same time`,
     keep: say`the same sensors, and all rows are kept`,
@@ -157,8 +157,8 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
   return {
     topic: ['overlap', suggested],
     about: say`${earlier.name} and ${later.name} cover the same time. Do such files hold other sensors, or a correction?`,
-    choices: overlaps.map((choice) => words[choice]),
-    suggested: words[suggested],
+    choices: overlaps.map((choice) => choiceTexts[choice]),
+    suggested: choiceTexts[suggested],
     answers: overlaps.map((overlap) => ({ overlap })),
   };
 }

@@ -15,7 +15,7 @@ import { zoneInTitles } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
-import { datesBeside, inZone, rivalsOf, timePlanOf } from '../time/columns.ts';
+import { datesBeside, findOtherTimeColumns, inZone, timePlanOf } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import type { DateOrder } from '../time/times.ts';
 import { ZoneClock } from '../time/zone-clock.ts';
@@ -68,7 +68,9 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
     time,
     dates,
     rivals:
-      time === null || source.isUnfolded ? [] : rivalsOf(layout, [time, ...dates], mark, source.delimiter, importOptions).map(ordered),
+      time === null || source.isUnfolded
+        ? []
+        : findOtherTimeColumns(layout, [time, ...dates], mark, source.delimiter, importOptions).map(ordered),
     isWorkbook,
     durations: durationsOf(layout, time, mark, isWorkbook, importOptions),
     zoneHint,
@@ -94,11 +96,11 @@ export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promi
   return eachFileRow(source, plan, (cells, line, time) => {
     const sensors = sensorsIn(cells);
     let isEmpty = true;
-    for (let place = 0; place < values.length; place++) {
-      const cell = cells[values[place] as number];
+    for (let index = 0; index < values.length; index++) {
+      const cell = cells[values[index] as number];
       if (!cell) continue;
       isEmpty = false;
-      visit([sensors[place] as string, cell], line, time);
+      visit([sensors[index] as string, cell], line, time);
     }
     // A row without any value must still contribute its time, so pass it on with a key that matches no sensor.
     if (isEmpty) visit([`-${sensors[0]}`, ''], line, time);

@@ -61,9 +61,9 @@ export function burstQuestions(bursts: readonly Burst[], offset: number | null):
     {
       topic: ['bursts'],
       about: say`The file holds ${bursts.length} bursts (short runs of fast samples). To keep their exact times, import each burst alone. Which should be read?`,
-      choices: [all, ...listed.map(([seconds], place) => say`burst ${place + 1} (${isoTime({ seconds, nanos: 0 }, offset)})`)],
+      choices: [all, ...listed.map(([seconds], index) => say`burst ${index + 1} (${isoTime({ seconds, nanos: 0 }, offset)})`)],
       suggested: all,
-      answers: [{}, ...listed.map((_, place) => ({ burst: place + 1 }))],
+      answers: [{}, ...listed.map((_, index) => ({ burst: index + 1 }))],
     },
   ];
 }

@@ -87,7 +87,7 @@ export function datesBeside(layout: Layout, main: TimePlan | null, mark: Decimal
 }
 
 /** Finds the other columns that could give the time of a row. `known` has the main time, followed by the other date columns. */
-export function rivalsOf(
+export function findOtherTimeColumns(
   layout: Layout,
   known: readonly TimePlan[],
   mark: DecimalMark,
@@ -122,7 +122,7 @@ export function rivalsOf(
       units: some(layout.units),
       sample: layout.sample.map(some),
     };
-    const found = foundPlan(part, mark, delimiter, others);
+    const found = detectPlan(part, mark, delimiter, others);
     if (found === null || found.parts[0]?.column !== 0 || isElapsed(found) !== isElapsed(main)) return [];
     const parts = found.parts.map((each) => ({ ...each, column: each.column + left }));
     for (const { column } of parts) taken.add(column);
@@ -136,7 +136,7 @@ export function rivalsOf(
  */
 export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
   if (importOptions.time?.length === 0) return null;
-  const plan = foundPlan(layout, mark, delimiter, importOptions);
+  const plan = detectPlan(layout, mark, delimiter, importOptions);
   if (plan === null && importOptions.start !== undefined) throw nothingCounts();
   return plan;
 }
@@ -147,7 +147,7 @@ export function mayBeTime(cell: string): boolean {
   return Number(cell) >= 6e8 || (!/^\d+\.\d+$/.test(cell) && scanner.time(cell));
 }
 
-function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
+function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
   const cells = filledCells(layout);
   const isEuropean = mark === ',' || delimiter === ';';
   const start =
@@ -155,16 +155,16 @@ function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importO
     (importOptions.time === undefined ? null : likelyStartOf(layout, importOptions, isEuropean));
   const find: Finder = (named, columns) => {
     const isChosen = importOptions.start !== undefined || importOptions.time !== undefined;
-    let aside: PartialPlan | null = null;
-    for (const finder of importOptions.start === undefined ? [dated, inParts, belowYear, counted] : []) {
+    let fallback: PartialPlan | null = null;
+    for (const finder of importOptions.start === undefined ? [findDateColumn, findSplitTime, findSrmlTime, findEpochTime] : []) {
       const found = finder(named, columns);
       // A time that never changes, or a column such as `Exported at`, is used only if nothing better is found.
       if (found === null) continue;
       const varies = found.parts.some(({ column }) => new Set(columns[column]).size > 1);
       if (varies && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
-      aside ??= found;
+      fallback ??= found;
     }
-    return (start && sinceStart(named, columns, mark, start, isChosen)) ?? aside;
+    return (start && findElapsedTime(named, columns, mark, start, isChosen)) ?? fallback;
   };
   const plan = importOptions.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, importOptions.time, find);
   if (plan === null) return null;
@@ -218,7 +218,7 @@ function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
 }
 
 /** Finds a date column. The time of day may be in the same column or in others. */
-function dated(layout: Layout, cells: Columns): PartialPlan | null {
+function findDateColumn(layout: Layout, cells: Columns): PartialPlan | null {
   const clocks = cells.flatMap((column, position) => (isClock(column, layout.names[position] ?? '') ? [position] : []));
   const candidates = cells.flatMap((dates, column) => {
     const name = layout.names[column] ?? '';
@@ -338,7 +338,7 @@ function isHourMinute(cells: readonly string[]): boolean {
 }
 
 /** Finds a time that is split over neighbouring columns, such as year, month and day. */
-function inParts(layout: Layout, cells: Columns): PartialPlan | null {
+function findSplitTime(layout: Layout, cells: Columns): PartialPlan | null {
   const isNamed = layout.hasNames;
   const year = cells.findIndex((column, position) => isPart(column, layout.names[position] ?? '', 'year', isNamed));
   if (year < 0) return null;
@@ -381,7 +381,7 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
   // So once the earlier columns give every row a unique time, treat the next column with varying values as a reading.
   const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
   const end = parts.findIndex(
-    (part, place) => place > 1 && different([[year, 'year'], ...parts.slice(0, place)]) === layout.sample.length && different([part]) > 1,
+    (part, index) => index > 1 && different([[year, 'year'], ...parts.slice(0, index)]) === layout.sample.length && different([part]) > 1,
   );
   return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
 }
@@ -391,7 +391,7 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
  * In these files, the first column has the day of the year, and its header cell is the station number.
  * The second column has the time of day, and its header cell is the year.
  */
-function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
+function findSrmlTime({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
   if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
     return null;
   return planOf(
@@ -408,7 +408,7 @@ function newYear(year: number): Moment {
 }
 
 /** Finds epoch times or Excel dates in a column whose name suggests a time. */
-function counted(layout: Layout, cells: Columns): PartialPlan | null {
+function findEpochTime(layout: Layout, cells: Columns): PartialPlan | null {
   const within = (position: number, least: number, end: number) =>
     mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
   for (const [position, name] of [...layout.names.entries()].toSorted(([, left], [, right]) => asideRank(left) - asideRank(right))) {
@@ -446,7 +446,13 @@ function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
  * - The column's name implies seconds.
  * - The user chose the time column or entered a start time.
  */
-function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
+function findElapsedTime(
+  { names, units }: Layout,
+  cells: Columns,
+  mark: DecimalMark,
+  start: Moment,
+  isChosen: boolean,
+): PartialPlan | null {
   const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
   for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
     const isUsual = elapsedName.test(name) && (position <= 1 || isChosen);

@@ -25,7 +25,7 @@ export function zoneQuestions({ name }: Zone): Question[] {
 
 /** Says how the times of a dataset were read, if the name of its zone has several meanings. */
 export function zoneNote(name: string | undefined): Sentence | null {
-  const [place] = meaningsOf(name ?? 'UTC');
-  if (name === undefined || place === undefined) return null;
-  return say`The time zone "${name}" was read as ${place}. If the readings come from another zone, their times are wrong.`;
+  const [appliedZone] = meaningsOf(name ?? 'UTC');
+  if (name === undefined || appliedZone === undefined) return null;
+  return say`The time zone "${name}" was read as ${appliedZone}. If the readings come from another zone, their times are wrong.`;
 }

@@ -44,14 +44,14 @@ export async function planWithLaterTimes(source: RowSource, importOptions: Impor
 async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]> {
   const { layout, time } = plan;
   if (time !== null && !lacksClock(plan, time)) return [];
-  const isOpen = (column: number) => {
+  const isCandidate = (column: number) => {
     const cells = cellsOf(layout, column);
     const isPlaced = time === null || time.parts.some((part) => Math.abs(part.column - column) === 1);
     if (!isNamed(layout, column) && !(isPlaced && (cells.length === 0 || column === 0))) return false;
     // Allow one constant number, because a logger writes a placeholder until its clock is set.
     return !cells.some(mayBeTime) && new Set(cells.filter((cell) => classOf(cell) === 'number')).size < 2;
   };
-  const columns = likeliestFirst(layout, freeColumns(plan).filter(isOpen));
+  const columns = likeliestFirst(layout, freeColumns(plan).filter(isCandidate));
   const rows: Row[] = [];
   if (columns.length === 0) return rows;
   let all = 0;
@@ -85,7 +85,7 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     }
   };
   const without = time === null ? say`no, the rows have no time` : say`no, use only the date`;
-  const asked = (column: number, about: LocalizedText, columns = [...own, column]): Question => ({
+  const buildQuestion = (column: number, about: LocalizedText, columns = [...own, column]): Question => ({
     topic: ['no-time', nameOf(layout, column)],
     about,
     choices: [without, say`yes`],
@@ -104,7 +104,7 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     const about = say`Only some cells of "${name}" are times. Does this column give the time of a row? Rows without a valid time are kept.`;
     // A date may have its time of day beside it.
     const hasClock = time === null && suspects.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
-    return [asked(column, about, hasClock ? [column, column + 1] : undefined)];
+    return [buildQuestion(column, about, hasClock ? [column, column + 1] : undefined)];
   }
   const [unread] = suspects;
   if (unread !== undefined) {
@@ -131,7 +131,7 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     const start = isoTime(counted.start, null);
     const name = nameOf(layout, column);
     const about = say`The lines above the table name the time ${start}. Does "${name}" hold the time that has passed since then?`;
-    return [{ ...asked(column, about), topic: ['no-time', name, 'timeless'] }];
+    return [{ ...buildQuestion(column, about), topic: ['no-time', name, 'timeless'] }];
   }
   return [];
 }

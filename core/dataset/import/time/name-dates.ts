@@ -64,16 +64,16 @@ export function withNameDates(files: readonly NamedSource[], importOptions: Impo
   const other = possible.find((each) => dates.some((date) => dayOf(date, each) !== dayOf(date, order)));
   const questions = other === undefined ? [] : [orderQuestion(dates[0] as string, order, other)];
   return files.map(({ name, source }) => {
-    const clock = clockOf(source, importOptions);
+    const clock = findClockColumn(source, importOptions);
     if (clock === null) return { name, source };
     const day = dayOf(dateIn(name), order);
     if (day === null) throw inFile(name, noDateInName());
     const sampled = (rows: readonly Row[]) => {
-      const dated = daterOf(clock.layout, clock.column, day);
+      const dated = createDateAdder(clock.layout, clock.column, day);
       return rows.map(({ cells, line }) => ({ cells: rows === source.first && line < clock.layout.dataLine ? cells : dated(cells), line }));
     };
     const rows: RowSource['rows'] = (sink) => {
-      const dated = daterOf(clock.layout, clock.column, day);
+      const dated = createDateAdder(clock.layout, clock.column, day);
       return source.rows((cells, line) => sink(line < clock.layout.dataLine ? cells : dated(cells), line));
     };
     const decisions = [...source.decisions, say`The rows have only a time of day. Their date comes from the name of the file.`];
@@ -83,7 +83,7 @@ export function withNameDates(files: readonly NamedSource[], importOptions: Impo
 }
 
 /** Finds the column with the time of day, in a table that has no dates. */
-function clockOf(source: RowSource, options: ImportOptions): { layout: Layout; column: number } | null {
+function findClockColumn(source: RowSource, options: ImportOptions): { layout: Layout; column: number } | null {
   const first = source.first.findIndex(({ cells }) => cells.some(isClock));
   if (first < 0) return null;
   const { time: [chosen] = [], sensor: _, value: __, ...others } = options;
@@ -95,9 +95,9 @@ function clockOf(source: RowSource, options: ImportOptions): { layout: Layout; c
   if (time !== null || titles.some(({ cells }) => dateIn(cells.join(' ')) !== '')) return null;
   const isNamed = (name: string, column: number) => (timeName.test(name) || column === 0) && !isDurationName(name, layout.names);
   const column = layout.names.findIndex(
-    (name, place) =>
-      (chosen === undefined ? isNamed(name, place) : place === columnNamed(layout, chosen)) &&
-      layout.sample.filter((cells) => isClock(cells[place])).length >= 0.9 * layout.sample.length,
+    (name, index) =>
+      (chosen === undefined ? isNamed(name, index) : index === columnNamed(layout, chosen)) &&
+      layout.sample.filter((cells) => isClock(cells[index])).length >= 0.9 * layout.sample.length,
   );
   return column < 0 ? null : { layout, column };
 }
@@ -106,7 +106,7 @@ function clockOf(source: RowSource, options: ImportOptions): { layout: Layout; c
  * Returns a function that adds the date to each row. The date advances when the time of day passes midnight, as in a night shift.
  * The time is tracked for each machine separately, because the file may list one machine after another.
  */
-function daterOf(layout: Layout, column: number, firstDay: number): (cells: readonly string[]) => readonly string[] {
+function createDateAdder(layout: Layout, column: number, firstDay: number): (cells: readonly string[]) => readonly string[] {
   const labels = labelsOf(layout, [...layout.names.keys()]);
   const keys = labels
     .filter(({ strength, isText }) => strength === 'sure' || (strength === 'possible' && isText))

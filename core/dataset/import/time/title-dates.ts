@@ -25,34 +25,34 @@ function dateOf({ above, firstRow, lastRow }: FoundTable): string | null {
 export function withTitleDates(source: RowSource, tables: readonly FoundTable[]): { source: RowSource; tables: readonly FoundTable[] } {
   const dates = tables.map(dateOf);
   if (dates.includes(null) || new Set(dates).size < 2) return { source, tables };
-  const dated = (cells: readonly string[], line: number, place: number): readonly string[] => {
-    const { dataLine, lastLine } = tables[place] as FoundTable;
+  const dated = (cells: readonly string[], line: number, tableIndex: number): readonly string[] => {
+    const { dataLine, lastLine } = tables[tableIndex] as FoundTable;
     const clock = clockOf(cells);
     if (Number.isNaN(clock) || line < dataLine) return cells;
     // Midnight in the last row is the end of the day.
-    return cells.with(0, `${dates[place]} ${clock === 0 && line === lastLine && line > dataLine ? '24:00' : cells[0]?.trim()}`);
+    return cells.with(0, `${dates[tableIndex]} ${clock === 0 && line === lastLine && line > dataLine ? '24:00' : cells[0]?.trim()}`);
   };
-  const follower = () => {
-    let place = 0;
+  const createDateAdder = () => {
+    let tableIndex = 0;
     return (cells: readonly string[], line: number) => {
-      while (line >= (tables[place + 1]?.top ?? line + 1)) place++;
-      return dated(cells, line, place);
+      while (line >= (tables[tableIndex + 1]?.top ?? line + 1)) tableIndex++;
+      return dated(cells, line, tableIndex);
     };
   };
-  const sample = follower();
+  const sample = createDateAdder();
   return {
     source: {
       ...source,
       first: source.first.map(({ cells, line }) => ({ cells: sample(cells, line), line })),
       rows: (sink) => {
-        const follow = follower();
-        return source.rows((cells, line) => sink(follow(cells, line), line));
+        const addDate = createDateAdder();
+        return source.rows((cells, line) => sink(addDate(cells, line), line));
       },
     },
-    tables: tables.map((table, place) => ({
+    tables: tables.map((table, tableIndex) => ({
       ...table,
-      firstRow: dated(table.firstRow, table.dataLine, place),
-      lastRow: dated(table.lastRow, table.lastLine, place),
+      firstRow: dated(table.firstRow, table.dataLine, tableIndex),
+      lastRow: dated(table.lastRow, table.lastLine, tableIndex),
     })),
   };
 }

@@ -14,7 +14,7 @@ const HALF_HOUR = 1800;
  * The state of one sensor. `clock` is the local time of the sensor's previous row.
  * `hour`, `isDescending` and `isSecond` track the sensor's rows in the hour that occurs twice when summer time ends.
  */
-interface Last {
+interface SensorState {
   clock: number;
   /** The most recent non-zero difference between consecutive times, in seconds. */
   step: number;
@@ -32,7 +32,7 @@ export class ZoneClock {
   skipped = 0;
   readonly #zone: Zone;
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
-  readonly #sensors = new Map<string, Last>();
+  readonly #sensors = new Map<string, SensorState>();
 
   /** @param settled the user's choice for each ambiguous hour. An earlier pass over the file listed these hours in {@link single}. */
   constructor(zone: Zone, settled: ReadonlyMap<string, RepeatedHour>) {
@@ -64,7 +64,7 @@ export class ZoneClock {
     return this.#zone.offsetOf(clock);
   }
 
-  #isSummer(last: Last, step: number, hour: string): boolean {
+  #isSummer(last: SensorState, step: number, hour: string): boolean {
     if (last.hour !== hour) {
       last.hour = hour;
       last.isSecond = false;
@@ -84,6 +84,6 @@ export class ZoneClock {
  * Returns whether the time difference `step` shows that the clock was set back.
  * With hourly readings, setting the clock back makes the same time appear twice, so `step` is 0.
  */
-function beginsAgain({ step: usual }: Last, step: number): boolean {
+function beginsAgain({ step: usual }: SensorState, step: number): boolean {
   return step <= -HALF_HOUR || (step <= 0 && Math.abs(usual) > HALF_HOUR);
 }

@@ -22,12 +22,12 @@ const spelledOut = /(pacific|mountain|central|eastern|standard|european) time|(s
  */
 export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | null {
   if (time === null || time.offset !== null) return null;
-  const words = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
-  const header = words
-    .filter((word, place) => !words.slice(0, place).some((earlier) => earlier.includes(word)))
+  const headerTexts = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
+  const header = headerTexts
+    .filter((word, index) => !headerTexts.slice(0, index).some((earlier) => earlier.includes(word)))
     .join(' ')
     .trim();
-  const column = layout.names.findIndex((name, place) => zoneName.test(name) && time.parts.every((part) => part.column !== place));
+  const column = layout.names.findIndex((name, index) => zoneName.test(name) && time.parts.every((part) => part.column !== index));
   const cells = [...new Set(layout.sample.map((row) => row[column] ?? ''))].filter((cell) => cell !== '').join(', ');
   const { labelled, others } = zoneTexts(layout);
   const hints = [header, cells, ...labelled, ...others].map((text) => ({ text: text.slice(0, 100), zones: zonesIn(text) }));
@@ -40,13 +40,13 @@ export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | nu
 
 /** Returns the zones that a text such as `Time (CET)` or `Europe/Berlin` may mean. */
 export function zonesIn(text: string): readonly string[] {
-  const places = text.match(/\b(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)\/[\w/-]+/g) ?? [];
-  if (places.length > 0) return places.filter((place) => Zone.named(place) !== null);
+  const zoneNames = text.match(/\b(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)\/[\w/-]+/g) ?? [];
+  if (zoneNames.length > 0) return zoneNames.filter((place) => Zone.named(place) !== null);
   // An offset counts only if it is the whole text, because `(UTC+01:00) Berlin` does not say whether summer time applies.
   const offset = /^(?:UTC|GMT) ?([+-][\d:]+)$/.exec(text)?.[1];
   if (/(?:UTC|GMT) ?[+-]/.test(text)) return [readOffset(offset ?? '')].flatMap((minutes) => (minutes === null ? [] : fixedZone(minutes)));
-  const words = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
-  const meanings = [...words].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
+  const abbreviations = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
+  const meanings = [...abbreviations].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
   // `CET` may mean one offset all year, or the local time with its summer time. `CET/CEST` means the second.
   const both = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
   const zonesOf = ({ offset, place }: ZoneMeaning) => {
@@ -96,9 +96,9 @@ export function describeZones(
     const settled = plan.time?.meanings?.get(word);
     decisions.push(say`"${word.toUpperCase()}" is read as UTC${isoOffset(settled ?? all[0]?.offset ?? 0)}.`);
     if (settled !== undefined) continue;
-    const places = all.map(({ place }) => place ?? 'UTC');
-    const choices = all.map(({ offset }, index) => say`${places[index] as string} (${`UTC${isoOffset(offset)}`})`);
-    ask(word.toUpperCase(), places, choices);
+    const zoneNames = all.map(({ place }) => place ?? 'UTC');
+    const choices = all.map(({ offset }, index) => say`${zoneNames[index] as string} (${`UTC${isoOffset(offset)}`})`);
+    ask(word.toUpperCase(), zoneNames, choices);
   }
   const { zoneHint: hint } = plan;
   if (hint === null || (notes.clock?.isUsed === false && !plan.time?.isFromZone)) return;

@@ -9,7 +9,7 @@ import { keyOf } from '../../fields/keys.ts';
 import type { ChangeSink, Message, Rule } from '../machine-readings.ts';
 import type { SeriesName } from '../readings.ts';
 import { bodyOf, isNoise } from './devices.ts';
-import { contextOf, Found, type Memory } from './found.ts';
+import { contextOf, type Memory, MessageReadings } from './found.ts';
 import { Interleaving } from './interleaving.ts';
 import { type Job, JsonValues } from './json.ts';
 import { Levels } from './levels.ts';
@@ -126,12 +126,12 @@ export class MessageDecoder {
     }
   }
 
-  #read(message: Message, sink: ChangeSink): Found | null {
+  #read(message: Message, sink: ChangeSink): MessageReadings | null {
     const { topic, arrivalMs } = message;
     const { series, rule, isByArrival, isNoise, isHex } = this.#topics.get(topic) ?? this.#topics.set(topic, this.#topicOf(topic));
     if (isNoise) return null;
     const text = textOf(message.payload);
-    const found = new Found(topic, text);
+    const found = new MessageReadings(topic, text);
     const needOf: Job['needOf'] = (list, length) => this.#needOf(list, length, sink);
     const job = {
       topic,

@@ -77,7 +77,7 @@ export function applyVerdict(context: Context, verdict: Verdict, field: string, 
     context.flag = { verdict, field, example: exampleOf(field, value) };
 }
 
-export class Found {
+export class MessageReadings {
   readonly #topic: string;
   readonly #message: string;
   readonly #isDamaged: boolean;

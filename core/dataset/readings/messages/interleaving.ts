@@ -55,14 +55,14 @@ export class Interleaving {
    * To save time, sampling covers only a topic's first messages, and those after a jump in value.
    */
   check(readings: readonly Reading[], hasJump: boolean, sink: ReadingSink): void {
-    const place = readings[0]?.series.origin;
-    if (place === undefined || readings.length < 2) return;
-    const sample = this.#samples.get(place) ?? this.#samples.set(place, { rows: 0, mixed: new Map() });
+    const origin = readings[0]?.series.origin;
+    if (origin === undefined || readings.length < 2) return;
+    const sample = this.#samples.get(origin) ?? this.#samples.set(origin, { rows: 0, mixed: new Map() });
     if (sample.rows === ROWS_MAX) {
       if (!hasJump && sample.mixed.size === 0) return;
       sample.rows = 0;
     }
-    for (const row of rowsOf(readings)) if (sample.rows < ROWS_MAX) this.#add(place, sample, row);
+    for (const row of rowsOf(readings)) if (sample.rows < ROWS_MAX) this.#add(origin, sample, row);
     if (sample.mixed.size === 0) return;
     for (const { series } of readings) {
       const example = sample.mixed.get(series.name);
@@ -70,8 +70,8 @@ export class Interleaving {
     }
   }
 
-  #add(place: string, sample: Sample, row: readonly Reading[]): void {
-    const columns = this.#columns.get(place) ?? this.#columns.set(place, new Map());
+  #add(origin: string, sample: Sample, row: readonly Reading[]): void {
+    const columns = this.#columns.get(origin) ?? this.#columns.set(origin, new Map());
     let bytes = 0;
     for (const { series, value } of row) {
       if (typeof value === 'object' || (typeof value === 'string' && value.length > LABEL_LENGTH_MAX)) continue;
@@ -102,13 +102,13 @@ function findMixed(columns: ReadonlyMap<string, Column>): Map<string, string> {
   for (const [labelName, labels] of columns) {
     const groups = groupsOf(labels);
     // Find a label that keeps returning for single rows, as a sensor does. A phase of a process would last for several rows.
-    const visitor = groups.find(({ turns, rows }) => turns >= TURNS_MIN && turns > rows.length / 2);
+    const alternating = groups.find(({ turns, rows }) => turns >= TURNS_MIN && turns > rows.length / 2);
     const field = labelName.slice(labelName.lastIndexOf('.') + 1);
-    if (visitor === undefined || isState(field, groups)) continue;
+    if (alternating === undefined || isState(field, groups)) continue;
     for (const [name, column] of columns) {
-      const level = name === labelName || mixed.has(name) ? null : levelOf(column, visitor);
-      const other = level && groups.find((group) => group !== visitor && isOtherSensor(level, levelOf(column, group)));
-      if (other) mixed.set(name, `${field}: ${visitor.label} → ${other.label}`);
+      const level = name === labelName || mixed.has(name) ? null : levelOf(column, alternating);
+      const other = level && groups.find((group) => group !== alternating && isOtherSensor(level, levelOf(column, group)));
+      if (other) mixed.set(name, `${field}: ${alternating.label} → ${other.label}`);
     }
   }
   return mixed;
@@ -138,7 +138,7 @@ function groupsOf(labels: Column): Group[] {
 function isState(field: string, groups: readonly Group[]): boolean {
   const { quality, suffix, isValue } = keyOf(field);
   if (quality !== null || suffix !== null || isValue || groups.every(({ label }) => label === 0 || label === 1)) return true;
-  return groups.some(({ label }) => typeof label === 'string' && [STATE, ALARM].some((words) => words.test(keyOf(label).word)));
+  return groups.some(({ label }) => typeof label === 'string' && [STATE, ALARM].some((pattern) => pattern.test(keyOf(label).word)));
 }
 
 function levelOf(column: Column, { rows }: Group): Level | null {

@@ -8,14 +8,14 @@ import type { Key } from '../../fields/keys.ts';
 import type { SeriesName } from '../readings.ts';
 import type { Body } from './devices.ts';
 import { Fields } from './fields.ts';
-import { addDoubt, type Context, contextOf, type Found, setTime } from './found.ts';
+import { addDoubt, type Context, contextOf, type MessageReadings, setTime } from './found.ts';
 import { hasReadingId, hasTaggedValues, isLabelValue, type Label, labelOf, labelsIn, namesOwner, type Placement } from './labels.ts';
 import { type Around, entriesOf, isLong, rateOf, timeOfSample } from './lists.ts';
-import { detailsIn, isAboveDoubt, type Judge, readQuality } from './marks.ts';
+import { detailsIn, isAboveDoubt, type QualityContext, readQuality } from './marks.ts';
 import type { Names } from './names.ts';
 import { valueAt } from './rules.ts';
 import { identityOf, type Sensors } from './sensors.ts';
-import { type MainTime, mainTimeIn, otherTimeIn, rivalOf } from './stated-time.ts';
+import { findConflictingTime, type MainTime, mainTimeIn, otherTimeIn } from './stated-time.ts';
 import { isTime, timeOf, type When } from './times.ts';
 import {
   checksumOf,
@@ -35,7 +35,7 @@ const UNIT_KEYS = ['unit', 'units', 'uom'];
 const NO_KEYS: readonly string[] = [];
 
 /** A message, and what the decoder has learnt from the earlier ones. */
-export interface Job extends Judge {
+export interface Job extends QualityContext {
   readonly text: string;
   readonly arrivalMs: number;
   /**
@@ -68,7 +68,7 @@ interface Scope {
 }
 
 export class JsonValues {
-  readonly #found: Found;
+  readonly #found: MessageReadings;
   readonly #body: Body;
   readonly #job: Job;
   #hasRows = false;
@@ -76,7 +76,7 @@ export class JsonValues {
   #objects = 0;
   #checksum: number | undefined;
 
-  constructor(found: Found, body: Body, job: Job) {
+  constructor(found: MessageReadings, body: Body, job: Job) {
     this.#found = found;
     this.#body = body;
     this.#job = job;
@@ -294,7 +294,7 @@ export class JsonValues {
     if (main !== null) setTime(context, main.when);
     if (this.#body.timeKey !== undefined) return main;
     if (main !== null || isSettled) {
-      const rival = isTime(context.when) ? rivalOf(fields, context.when, main?.keys ?? NO_KEYS) : null;
+      const rival = isTime(context.when) ? findConflictingTime(fields, context.when, main?.keys ?? NO_KEYS) : null;
       if (rival !== null) addDoubt(context, 'unclear-time', rival);
       return main;
     }

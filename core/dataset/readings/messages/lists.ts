@@ -34,7 +34,7 @@ export function listsAbove(series: string): string[] {
  */
 export function entriesOf(value: Json): readonly Json[] | null {
   if (!isObject(value)) return Array.isArray(value) ? value : null;
-  const isList = value[POSITIONS_MAX] !== undefined && Object.keys(value).every((key, place) => key === String(place));
+  const isList = value[POSITIONS_MAX] !== undefined && Object.keys(value).every((key, index) => key === String(index));
   return isList ? (Object.values(value) as Json[]) : null;
 }
 

@@ -13,13 +13,13 @@ import { valueAt } from './rules.ts';
 import { isTime, timeOf } from './times.ts';
 import { isObject, type JsonObject } from './values.ts';
 
-export interface Judge {
+export interface QualityContext {
   readonly topic: string;
   readonly rule: Rule;
   readonly qualities: Qualities;
 }
 
-export function readQuality(job: Judge, fields: Fields, path: string, context: Context): void {
+export function readQuality(job: QualityContext, fields: Fields, path: string, context: Context): void {
   const { topic, rule, qualities } = job;
   const chosen = rule.quality;
   if (chosen === 'none') return;
@@ -31,7 +31,7 @@ export function readQuality(job: Judge, fields: Fields, path: string, context: C
     if (!header.hasValue && key.header !== null) readMarks(job, header, `${path}${key.text}.`, fields.hasValue, context);
 }
 
-function readMarks(job: Judge, fields: Fields, path: string, hasValue: boolean, context: Context): void {
+function readMarks(job: QualityContext, fields: Fields, path: string, hasValue: boolean, context: Context): void {
   const { topic, rule, qualities } = job;
   for (const key of fields.keys) {
     if (key.quality === null || (rule.quality !== undefined && `${rule.quality}.`.startsWith(`${path}${key.text}.`))) continue;
@@ -46,7 +46,7 @@ function readMarks(job: Judge, fields: Fields, path: string, hasValue: boolean, 
 }
 
 /** Applies fields such as `temp_quality` and `temp_ts` to the one value that they describe. */
-export function detailsIn(job: Judge, fields: Fields, shared: Context): Map<string, Context> {
+export function detailsIn(job: QualityContext, fields: Fields, shared: Context): Map<string, Context> {
   const { topic, rule, qualities } = job;
   const details = new Map<string, Context>();
   for (const key of fields.keys) {

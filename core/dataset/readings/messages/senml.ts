@@ -7,7 +7,7 @@ import { keyOf } from '../../fields/keys.ts';
 import { sureSpelling } from '../../units/spelling.ts';
 import { decimalOfReading, type ReadingValue, type SeriesName } from '../readings.ts';
 import { Fields } from './fields.ts';
-import { applyVerdict, contextOf, type Found } from './found.ts';
+import { applyVerdict, contextOf, type MessageReadings } from './found.ts';
 import type { Job } from './json.ts';
 import { isTime, timeOfSeconds, type When } from './times.ts';
 import { exactValue, isObject, type Json, type JsonObject, Refusal, seriesBelow } from './values.ts';
@@ -33,7 +33,7 @@ export function isSenml(json: Json): json is readonly JsonObject[] {
 }
 
 /** @throws Refusal */
-export function readSenml(pack: readonly JsonObject[], topic: SeriesName, arrival: When, found: Found, job: Job): void {
+export function readSenml(pack: readonly JsonObject[], topic: SeriesName, arrival: When, found: MessageReadings, job: Job): void {
   let baseName = '';
   let baseUnit = '';
   let baseTime = 0;

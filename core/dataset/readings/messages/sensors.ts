@@ -110,8 +110,8 @@ export class Sensors {
    * Returns whether an id that looked like a message counter may name several alternating sensors instead.
    * The signs are that the id jumps, or that it returns with different content.
    */
-  takesTurns(place: string, { path, value }: Label, checksum: () => number): boolean {
-    const key = `${place}\n${path}`;
+  takesTurns(origin: string, { path, value }: Label, checksum: () => number): boolean {
+    const key = `${origin}\n${path}`;
     const ids = this.#ids.get(key) ?? this.#ids.set(key, { seen: new Map(), latest: value, isNoCounter: false });
     if (ids.seen === null) return false;
     const earlier = ids.seen.get(value);
@@ -176,10 +176,10 @@ export class Sensors {
     const own = labelled(plain, slot, sure);
     const isPicked = this.#picks.has(own.name) && !this.#picks.has(plain.name);
     if (isSplit || isPicked || this.#claimOn(own, sink) !== undefined) return this.#join(own, labels, sink);
-    for (const place of this.#placesOf(plain, slot)) {
-      const held = this.#claimOn(place, sink);
+    for (const candidate of this.#placesOf(plain, slot)) {
+      const held = this.#claimOn(candidate, sink);
       if (held === undefined || !isHeldBy(held, sure, isChosen)) continue;
-      return this.#join(this.#isBrowsing && held.isShared ? own : place, labels, sink);
+      return this.#join(this.#isBrowsing && held.isShared ? own : candidate, labels, sink);
     }
     if (claim === undefined) return this.#join(isChosen ? own : plain, labels, sink);
     if (!isChosen && claimed.length > 0 && conflictOf(claimed, sure) === null) return missing(plain, claimed, sure);

@@ -24,7 +24,7 @@ interface Definition {
 }
 
 /** What the metrics of one message share. */
-export interface Delivery {
+export interface MessageContext {
   readonly sentMs: number | undefined;
   readonly arrival: When;
   /** When the node's message before this one arrived. */
@@ -97,7 +97,7 @@ export class Device {
     this.#held.clear();
   }
 
-  take(metric: Metric, delivery: Delivery, prefix = ''): void {
+  take(metric: Metric, delivery: MessageContext, prefix = ''): void {
     const { sink, heardMs } = delivery;
     const name = metric.name ? prefix + metric.name : undefined;
     const definition = name === undefined ? this.#findAlias(metric, delivery) : this.#findName(metric, name, delivery);
@@ -118,12 +118,12 @@ export class Device {
     }
   }
 
-  #findAlias({ alias }: Metric, { isOfBirth }: Delivery): Definition | SetAside {
+  #findAlias({ alias }: Metric, { isOfBirth }: MessageContext): Definition | SetAside {
     if (!isOfBirth || alias === undefined) return 'no-birth';
     return this.#byAlias.get(alias) ?? (this.#isComplete ? 'no-birth' : 'too-many');
   }
 
-  #findName(metric: Metric, name: string, { isOfBirth, sink }: Delivery): Definition | SetAside {
+  #findName(metric: Metric, name: string, { isOfBirth, sink }: MessageContext): Definition | SetAside {
     const declared = this.#byName.get(name);
     if (declared !== undefined && (isOfBirth || (metric.type || declared.type) === declared.type)) return declared;
     if (declared?.series && this.#held.delete(declared.series)) sink.lose(declared.series);
@@ -150,7 +150,7 @@ export class Device {
     return series;
   }
 
-  #give(metric: Metric, definition: Definition, series: SeriesName, { sentMs, arrival, holds, levels, sink }: Delivery): void {
+  #give(metric: Metric, definition: Definition, series: SeriesName, { sentMs, arrival, holds, levels, sink }: MessageContext): void {
     const ms = metric.ms ?? (metric.isHistorical ? undefined : sentMs);
     const when = ms !== undefined ? { ms, ns: 0 } : metric.isHistorical ? 'no-time' : arrival;
     const value =

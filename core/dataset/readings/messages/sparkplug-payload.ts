@@ -12,7 +12,7 @@ import type { Flag } from './levels.ts';
 import { DEPTH_MAX, exactValue, exampleOf, Refusal } from './values.ts';
 
 /** A value as it was sent. Only the declared type says whether an integer has a sign. */
-type Sent =
+type RawValue =
   | { readonly field: 'int' | 'long'; readonly value: bigint }
   | { readonly field: 'float'; readonly value: number }
   | { readonly field: 'boolean'; readonly value: boolean }
@@ -28,7 +28,7 @@ export interface Metric {
   isBad?: boolean;
   flag?: Flag;
   unit?: string;
-  sent?: Sent;
+  sent?: RawValue;
   /** The members of a template's instance. A template's definition has none here. */
   members?: Metric[];
 }
@@ -132,11 +132,11 @@ const text = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYT
 /**
  * Reads a raw value. Metrics and properties have the same six value fields in the same order, and `fieldIndex` says which of them this is.
  */
-function readSent(reader: BinaryReader, place: number, wire: number): Sent {
-  if (place <= 1) return { field: place === 0 ? 'int' : 'long', value: whole(reader, wire) };
-  if (place === 2) return { field: 'float', value: shortestFloat32(expecting(reader, wire, BITS_32).float()) };
-  if (place === 3) return { field: 'float', value: expecting(reader, wire, BITS_64).double() };
-  return place === 4 ? { field: 'boolean', value: flag(reader, wire) } : { field: 'text', value: text(reader, wire) };
+function readRawValue(reader: BinaryReader, fieldIndex: number, wire: number): RawValue {
+  if (fieldIndex <= 1) return { field: fieldIndex === 0 ? 'int' : 'long', value: whole(reader, wire) };
+  if (fieldIndex === 2) return { field: 'float', value: shortestFloat32(expecting(reader, wire, BITS_32).float()) };
+  if (fieldIndex === 3) return { field: 'float', value: expecting(reader, wire, BITS_64).double() };
+  return fieldIndex === 4 ? { field: 'boolean', value: flag(reader, wire) } : { field: 'text', value: text(reader, wire) };
 }
 
 function readMetric(bytes: Uint8Array, budget: { metrics: number }, depth: number): Metric {
@@ -150,7 +150,7 @@ function readMetric(bytes: Uint8Array, budget: { metrics: number }, depth: numbe
     else if (field === 5) metric.isHistorical = flag(reader, wire);
     else if (field === 7) metric.isNull = flag(reader, wire);
     else if (field === 9) readProperties(nested(reader, wire), metric);
-    else if (field >= 10 && field <= 15) metric.sent = readSent(reader, field - 10, wire);
+    else if (field >= 10 && field <= 15) metric.sent = readRawValue(reader, field - 10, wire);
     else if (field === 18) metric.members = readMembers(nested(reader, wire), budget, depth);
     else reader.skip(wire, field);
   });
@@ -188,7 +188,7 @@ function readProperties(bytes: Uint8Array, metric: Metric): void {
 }
 
 /** Sparkplug defines 0 as bad, 192 as good and 500 as stale. Ignition adds its own codes, whose short forms from 256 to 1023 are not good. */
-function verdictOfQuality({ value }: Sent): Verdict {
+function verdictOfQuality({ value }: RawValue): Verdict {
   if (typeof value === 'boolean') return verdictOfFlag(QUALITY, value);
   const code = value === '' ? Number.NaN : Number(value);
   if (Number.isNaN(code)) return verdictOfText(QUALITY, String(value));
@@ -196,11 +196,11 @@ function verdictOfQuality({ value }: Sent): Verdict {
   return CLASSIC_GOOD.has(code) || isUaGood(code) ? 'good' : 'unclear';
 }
 
-function readProperty(bytes: Uint8Array | undefined): Sent | undefined {
-  let sent: Sent | undefined;
+function readProperty(bytes: Uint8Array | undefined): RawValue | undefined {
+  let sent: RawValue | undefined;
   if (bytes === undefined) return undefined;
   eachField(bytes, (reader, field, wire) => {
-    if (field >= 3 && field <= 8) sent = readSent(reader, field - 3, wire);
+    if (field >= 3 && field <= 8) sent = readRawValue(reader, field - 3, wire);
     else reader.skip(wire, field);
   });
   return sent;
@@ -222,7 +222,7 @@ export function ownTypeOf({ type, sent, members }: Metric): number | undefined {
 }
 
 /** Converts a raw value to a reading of the declared type. Returns null if the value does not fit the type. */
-export function valueOfMetric(type: number, sent: Sent | undefined): ReadingValue | null {
+export function valueOfMetric(type: number, sent: RawValue | undefined): ReadingValue | null {
   if (sent === undefined) return null;
   if (sent.field === 'float') return (type === FLOAT || type === DOUBLE) && Number.isFinite(sent.value) ? sent.value : null;
   if (sent.field === 'boolean') return type === BOOLEAN ? Number(sent.value) : null;

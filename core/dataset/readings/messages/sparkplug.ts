@@ -9,7 +9,7 @@
 
 import type { ChangeSink, Message } from '../machine-readings.ts';
 import { Levels } from './levels.ts';
-import { type Delivery, Device, NAME_LENGTH_MAX } from './sparkplug-device.ts';
+import { Device, type MessageContext, NAME_LENGTH_MAX } from './sparkplug-device.ts';
 import { type Inflate, type Payload, readPayload } from './sparkplug-payload.ts';
 import { isBefore, type NodeMessage, Sequence, type Step } from './sparkplug-sequence.ts';
 import type { When } from './times.ts';
@@ -234,7 +234,7 @@ export class SparkplugNodes {
     node.devices.delete(deviceId);
   }
 
-  #give(node: Node, device: Device, { payload, arrival }: NodeMessage, how: Pick<Delivery, 'isOfBirth' | 'holds' | 'sink'>): void {
+  #give(node: Node, device: Device, { payload, arrival }: NodeMessage, how: Pick<MessageContext, 'isOfBirth' | 'holds' | 'sink'>): void {
     const { isOfBirth, holds, sink } = how;
     const delivery = { isOfBirth, holds, sink, levels: this.#levels, sentMs: payload.ms, arrival, heardMs: node.heardMs };
     for (const metric of payload.metrics) device.take(metric, delivery);

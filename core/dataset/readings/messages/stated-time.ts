@@ -48,7 +48,7 @@ export function mainTimeIn({ object, keys, headers }: Fields, depth: number): Ma
 }
 
 /** Looks for a field whose time of measurement contradicts `main`. Returns the field as a text to show to the owner, or null. */
-export function rivalOf({ object, keys }: Fields, main: Time, mainKeys: readonly string[]): string | null {
+export function findConflictingTime({ object, keys }: Fields, main: Time, mainKeys: readonly string[]): string | null {
   for (const key of keys) {
     if (key.time === null || mainKeys.includes(key.text) || RANKS[key.time] !== 3) continue;
     const own = timeUnder(key, object[key.text]);

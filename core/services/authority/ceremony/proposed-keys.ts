@@ -38,7 +38,7 @@ export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[])
     if (market.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
     if (known.nodes !== undefined && !listsNode(market.ceremony, ownCodes())) return lacksOwnCode;
     const id = digestOf([known.circuits, market.circuits, market.ceremony]);
-    if (host.hasChecked(id)) return { kind: 'ask', words: ceremonyWords(market.ceremony) };
+    if (host.hasChecked(id)) return { kind: 'ask', words: describeCeremonyKeys(market.ceremony) };
     if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };
     if (host.step.has(id) || !host.step.isRunning)
       host.step.poll(id, async (watch) => {
@@ -56,7 +56,7 @@ export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[])
   };
 }
 
-function ceremonyWords(ceremony: Ceremony): Sentence {
+function describeCeremonyKeys(ceremony: Ceremony): Sentence {
   const namesIn = (wanted: number) =>
     ceremony.contributors.flatMap(({ phase, name, code }) => (phase === wanted ? `"${name}" (${code})` : [])).join(', ');
   const first = usesPublicFile(ceremony) ? say`the public file` : say`made by ${namesIn(1)} (the public file was not used)`;

@@ -18,7 +18,7 @@ import {
   termsId,
   termsOf,
 } from '../../../sharing/authorities/changes/document.ts';
-import { changeWords, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
+import { describeAuthorityChange, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
 import { storeNetworkFile } from '../../network/stored-files.ts';
@@ -104,7 +104,7 @@ export class ChangeHandler {
     const signed = (pieces[0] ?? consents).filter((piece) => isSignedPiece(piece, document)).flatMap(({ author }) => nameOf(author));
     return this.#approvals.ask({
       id: termsId(terms),
-      words: changeWords(attempt, present),
+      words: describeAuthorityChange(attempt, present),
       proposer: attempt.proposer.name,
       signed: [...new Set(signed)],
       awaited: othersAmong(cards, this.#base),

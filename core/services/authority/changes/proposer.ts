@@ -157,7 +157,7 @@ export class ChangeProposer {
     }
     throw new AppError('CHANGE_FAILED', {
       what: listed(
-        blockers.map(({ account, reason }) => blockerWords(cardOf(account).name, reason)),
+        blockers.map(({ account, reason }) => describeBlocker(cardOf(account).name, reason)),
         ' ',
       ),
       consequence: 'The list of authorities is unchanged. The proposal stays open.',
@@ -176,7 +176,7 @@ export class ChangeProposer {
   }
 }
 
-function blockerWords(name: string, reason: Blocker['reason']): Sentence {
+function describeBlocker(name: string, reason: Blocker['reason']): Sentence {
   if (reason === 'waiting') return say`${name} has not approved the change.`;
   if (reason === 'refused') return say`${name} refused the change.`;
   return reason === 'invalid' ? say`The authority of ${name} sent invalid data during the change.` : reason.sentences.what;

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { isKnownCode } from '../../../adapters/chain/code-check.ts';
 import { providerOf } from '../../../adapters/chain/connect.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -173,11 +173,11 @@ function invitedState(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Pr
 async function requireKnownCode(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {
     const { network } = readNetworkFile(proposal.file);
-    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl, access });
+    return withChainErrors(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl, access });
   }
   const { network, contract } = proposal;
   const provider = providerOf(network, { rpcUrl, access });
-  const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
+  const isKnown = await withChainErrors(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
   if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
 }
 

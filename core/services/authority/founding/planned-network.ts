@@ -8,7 +8,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { marketIdOf, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
-import { changeWords } from '../../../sharing/authorities/changes/list.ts';
+import { describeAuthorityChange } from '../../../sharing/authorities/changes/list.ts';
 import type { FoundingProposal } from '../../../sharing/authorities/founding-file.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { networkNodeOf } from '../../../sharing/nodes/card.ts';
@@ -54,7 +54,7 @@ export function plannedNetwork(plan: FoundingPlan): PlannedNetwork {
     next,
   };
   const sentences = [
-    changeWords({ proposal, proposer }, null),
+    describeAuthorityChange({ proposal, proposer }, null),
     say`Each company will run ${validatorsEach(cards.length)} validators, and store encrypted data.`,
     say`The network uses the proving keys of ${proposer.name} until it holds a ceremony.`,
     ...layoutLimits(cards.length),

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { retry } from '../../../adapters/system/polling.ts';
@@ -98,10 +98,10 @@ export async function buildNetwork(run: FoundingRun): Promise<void> {
   const onDeployed = (step: Sentence) => base.log({ event: 'founding-deployed', data: { what: english(step) } });
   const site = { network, market, keys, provider, onDeployed };
   try {
-    await shareChain(run, site);
+    await handOverChain(run, site);
     if ((await stateOf(site, proposal)).networkFile !== null) return;
     const file = await firstFile(run, site);
-    enter(run, 'file');
+    enterStage(run, 'file');
     await recordFile(site, proposal, file, base.keys.requestKey, signal);
   } finally {
     signal.removeEventListener('abort', disconnect);
@@ -109,15 +109,15 @@ export async function buildNetwork(run: FoundingRun): Promise<void> {
   }
 }
 
-function enter({ progress }: FoundingRun, stage: FoundingProgress['stage']): void {
+function enterStage({ progress }: FoundingRun, stage: FoundingProgress['stage']): void {
   if (progress.stage !== stage) progress.error = null;
   progress.stage = stage;
 }
 
-async function shareChain(run: FoundingRun, site: DeploymentSite): Promise<void> {
+async function handOverChain(run: FoundingRun, site: DeploymentSite): Promise<void> {
   const { contract, next, network } = run.planned.proposal;
-  if (run.progress.stage === 'approvals') enter(run, 'chain');
-  const readCode = asking(() => site.provider.getCode(contract));
+  if (run.progress.stage === 'approvals') enterStage(run, 'chain');
+  const readCode = withChainErrors(() => site.provider.getCode(contract));
   const code = await retry(readCode, (error) => isAppError(error, 'CHAIN_UNREACHABLE'), { ...chainStart, signal: run.signal });
   const accounts = next.map(({ account }) => account);
   if (code === '0x') await deployAuthorities(deployerAt(site), accounts);
@@ -133,9 +133,9 @@ async function firstFile(run: FoundingRun, site: DeploymentSite): Promise<string
   const { id, proposal } = run.planned;
   const deployed = await documents.load(deployedDocument);
   if (deployed?.id === id) return deployed.file;
-  enter(run, 'secret');
+  enterStage(run, 'secret');
   const { parameters } = await completeChange(proposal, run.changes.propose, site.provider, site.keys.treasuryKey);
-  enter(run, 'contracts');
+  enterStage(run, 'contracts');
   const secret = { contract: proposal.contract, ...withHash(engine, parameters) };
   const file = await deployNetwork(site, secret, proposal.next, proposal.network.firstBlock);
   await documents.save(deployedDocument, { version: 1, id, file });

@@ -11,9 +11,9 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { compareTables } from '../../../dataset/table/compare.ts';
 import type { JudgedFile } from './judge-thread.ts';
 
-const given = (workerData as { files: readonly [JudgedFile, JudgedFile] }).files;
-const keyed = (file: JudgedFile) => ({ ...file, folder: temporaryFolder(file.folder) });
-const files = [keyed(given[0]), keyed(given[1])] as const;
+const inputFiles = (workerData as { files: readonly [JudgedFile, JudgedFile] }).files;
+const withTemporaryFolder = (file: JudgedFile) => ({ ...file, folder: temporaryFolder(file.folder) });
+const files = [withTemporaryFolder(inputFiles[0]), withTemporaryFolder(inputFiles[1])] as const;
 const hash = await loadPoseidon();
 const originals: (string | null)[] = [];
 for (const { ciphertext, folder, key, expected } of files) {

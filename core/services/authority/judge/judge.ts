@@ -28,7 +28,7 @@ import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-fi
 import { holdersOf, proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { downloadTimeoutMs } from '../../../sharing/proxy-messages.ts';
 import { isSealedSale } from '../../../sharing/seal/sale.ts';
-import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
+import { identityOfDataset, type RecordDeployment, readHeader } from '../../../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { ComparisonResponse, Judgement } from '../../../sharing/trade/messages.ts';
 import { bindingClaimIn, type PreviewClaim } from '../../../sharing/trade/preview-claim.ts';
@@ -44,7 +44,7 @@ export interface JudgeOptions
   readonly access: JudgeAccess;
   readonly verdicts: Verdicts;
   readonly certificateAuthority?: () => NetworkAuthority | undefined;
-  readonly network: RecordPlace;
+  readonly network: RecordDeployment;
   /** Working folder for downloaded files. */
   readonly folder: string;
   /** Returns the download timeout per proxy for a file of this size. */
@@ -121,21 +121,21 @@ export class Judge {
 
   /** Compares two recorded datasets, for an operator who suspects that they hold the same data. */
   async compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonResponse['comparison']>> {
-    const place = join(this.#options.folder, `${datasets[0].slice(2, 18)}-${datasets[1].slice(2, 18)}`);
-    await rm(place, { recursive: true, force: true });
+    const workFolder = join(this.#options.folder, `${datasets[0].slice(2, 18)}-${datasets[1].slice(2, 18)}`);
+    await rm(workFolder, { recursive: true, force: true });
     try {
       const files: JudgedFile[] = [];
       for (const [index, datasetId] of datasets.entries()) {
         const record = await this.#options.chain.dataRecord(datasetId);
         if (record === null) throw notComparable(say`The chain has no dataset ${datasetId}.`);
         const key = await this.#options.access.comparisonKey(identityOfDataset(this.#options.network, record), datasets);
-        const opened = await this.#open(record, key, join(place, String(index)), proxiesOfAll(this.#options.trade.markets()));
+        const opened = await this.#open(record, key, join(workFolder, String(index)), proxiesOfAll(this.#options.trade.markets()));
         if ('reason' in opened) throw notComparable(say`The dataset ${datasetId} cannot be opened: ${verbatim(opened.reason)}.`);
         files.push({ ...opened, expected: { datasetId, datasetRoot: record.datasetRoot, asked: null } });
       }
       return await this.#inThread(new URL('./comparison-thread.ts', import.meta.url), { files });
     } finally {
-      await rm(place, { recursive: true, force: true });
+      await rm(workFolder, { recursive: true, force: true });
     }
   }
 
@@ -194,12 +194,12 @@ export class Judge {
     if (stored !== undefined) return stored;
     if (await isSealedSale(this.#options.trade, offer)) return { ok: true };
     const promised = await this.#promisedIn(offer);
-    const judged = judgedOf(offer, promised);
-    if (this.#passed.has(judged)) return { ok: true };
+    const cacheKey = judgementCacheKey(offer, promised);
+    if (this.#passed.has(cacheKey)) return { ok: true };
     const first = await this.#judgeOnce(offer, promised);
     const second = first.ok ? first : await this.#judgeOnce(offer, promised);
     if (this.#passed.size >= PASSED_MAX) this.#passed.clear();
-    if (second.ok) this.#passed.add(judged);
+    if (second.ok) this.#passed.add(cacheKey);
     if (first.ok || second.ok || second.step === first.step) return second;
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
@@ -209,16 +209,16 @@ export class Judge {
     const proxies = holdersOf(trade.markets(), offer.market);
     const record = await chain.dataRecord(offer.datasetId);
     assert(record !== null, 'an offered dataset must be recorded');
-    const place = join(folder, offer.offerId.toString());
-    await rm(place, { recursive: true, force: true });
+    const workFolder = join(folder, offer.offerId.toString());
+    await rm(workFolder, { recursive: true, force: true });
     try {
-      const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), place, proxies);
+      const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), workFolder, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
       const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, preview, delivery };
       return await this.#inThread<Judgement>(new URL('./judge-thread.ts', import.meta.url), file);
     } finally {
-      await rm(place, { recursive: true, force: true });
+      await rm(workFolder, { recursive: true, force: true });
     }
   }
 
@@ -229,19 +229,19 @@ export class Judge {
   async #open(
     record: ChainDataRecord,
     identityKey: IdentityKey,
-    place: string,
+    workFolder: string,
     proxies: readonly NetworkProxy[],
   ): Promise<Omit<JudgedFile, 'expected'> | { readonly reason: string }> {
     const { engine, parameters, network } = this.#options;
-    await mkdir(place, { recursive: true, mode: 0o700 });
-    const ciphertext = join(place, 'file');
+    await mkdir(workFolder, { recursive: true, mode: 0o700 });
+    const ciphertext = join(workFolder, 'file');
     const encoded = await this.#download(record, ciphertext, proxies);
     const reading = readHeader(engine, network, record, encoded);
     if (reading.kind !== 'recorded') return { reason: english(reading.reason) };
     const { header, context } = reading;
     const key = decapsulate(engine, parameters, identityKey, header, context);
     if (key === null) return { reason: 'the header cannot be decrypted' };
-    return { ciphertext, folder: join(place, 'table'), key: { key, label: fileLabelOf(context) } };
+    return { ciphertext, folder: join(workFolder, 'table'), key: { key, label: fileLabelOf(context) } };
   }
 
   /**
@@ -253,8 +253,8 @@ export class Judge {
     const { trade } = this.#options;
     const hash = await loadPoseidon();
     const request = await trade.request(requestId);
-    const requirement = readPublishedRequirement(await trade.requestWords(requestId), request?.requirementHash ?? 0n, hash);
-    const { words, answer } = await trade.offerWords(offerId);
+    const requirement = readPublishedRequirement(await trade.requestDescription(requestId), request?.requirementHash ?? 0n, hash);
+    const { words, answer } = await trade.publishedOffer(offerId);
     const columns = requirement === null ? null : readPublishedMapping(words, requirement, answer, hash);
     const asked = requirement && columns && { requirement, positions: columns.columns.map(({ position }) => position) };
     return { asked, preview: bindingClaimIn(words), delivery: deliveryIn(words) };
@@ -312,7 +312,7 @@ export class Judge {
 }
 
 /** Returns the cache key of a judgement: the dataset id, the text values that the request asks for, the preview and the delivery. */
-function judgedOf({ datasetId }: TradeOffer, { asked, preview, delivery }: Promised): string {
+function judgementCacheKey({ datasetId }: TradeOffer, { asked, preview, delivery }: Promised): string {
   return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview, delivery]);
 }
 

@@ -32,15 +32,15 @@ const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int()
  * This description is stored with the share until the change is final.
  */
 export type Pending = z.infer<typeof pendingSchema>;
-const heldSchema = z.strictObject({
+const storedShareSchema = z.strictObject({
   number: z.int().positive(),
   published: hexUpTo(4096),
   share: hexOfLength(g2Bytes),
   pending: pendingSchema.optional(),
 });
-type Held = z.infer<typeof heldSchema>;
+type StoredShare = z.infer<typeof storedShareSchema>;
 
-const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(heldSchema) });
+const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(storedShareSchema) });
 export const sharesDocument = singleDocument('authority-shares', sharesSchema);
 
 export class Shares {
@@ -109,7 +109,7 @@ export class Shares {
     });
   }
 
-  async #prune(state: AuthoritiesState): Promise<Held | undefined> {
+  async #prune(state: AuthoritiesState): Promise<StoredShare | undefined> {
     const all = await this.#load();
     const kept = all.filter((held) => isUsable(held, state));
     const current = kept.find(({ published }) => published === state.shares);
@@ -128,11 +128,11 @@ export class Shares {
     this.#onDropped(isFinal);
   }
 
-  async #load(): Promise<Held[]> {
+  async #load(): Promise<StoredShare[]> {
     return (await this.#documents.load(sharesDocument))?.shares ?? [];
   }
 
-  #save(shares: Held[]): Promise<void> {
+  #save(shares: StoredShare[]): Promise<void> {
     return this.#documents.save(sharesDocument, { version: 1, shares });
   }
 }
@@ -141,6 +141,6 @@ export class Shares {
  * Returns whether a share is current or may still become current. The share's expiry is compared with the block's time.
  * If the local clock were used instead, a share could be deleted just before its change becomes final.
  */
-function isUsable({ number, published, pending }: Held, state: AuthoritiesState): boolean {
+function isUsable({ number, published, pending }: StoredShare, state: AuthoritiesState): boolean {
   return published === state.shares || (number > state.changes && state.blockSeconds <= (pending?.until ?? Number.POSITIVE_INFINITY));
 }

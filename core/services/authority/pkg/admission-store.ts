@@ -20,7 +20,7 @@ const admissionDocument = documentFamily('pkg-admission-', recordSchema);
 export type AdmissionRecord = z.infer<typeof recordSchema>;
 
 /** Returns the admission as the operator sees it at the time `nowMs`. An open admission past its deadline appears as expired. */
-export function issuedAt({ version: _, key: __, ...record }: AdmissionRecord, nowMs: number): IssuedAdmission {
+export function admissionAsOf({ version: _, key: __, ...record }: AdmissionRecord, nowMs: number): IssuedAdmission {
   return record.state === 'open' && nowMs >= record.expiresAtMs ? { ...record, state: 'expired' } : record;
 }
 
@@ -59,7 +59,7 @@ export class AdmissionStore {
  */
 export async function cancelOpenAdmissions(documents: Documents, savedAtMs: number): Promise<number> {
   const store = await AdmissionStore.open(documents);
-  const open = store.all().filter((record) => issuedAt(record, savedAtMs).state === 'open');
+  const open = store.all().filter((record) => admissionAsOf(record, savedAtMs).state === 'open');
   for (const record of open) await store.save({ ...record, state: 'cancelled' });
   return open.length;
 }

@@ -22,7 +22,7 @@ import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
-import { type AdmissionRecord, type AdmissionStore, issuedAt } from './admission-store.ts';
+import { type AdmissionRecord, type AdmissionStore, admissionAsOf } from './admission-store.ts';
 import { applicantOf } from './enrolments.ts';
 import { type Application, newApplication } from './state.ts';
 
@@ -84,7 +84,7 @@ export class PkgAdmissions {
   }
 
   #viewOf(record: AdmissionRecord): IssuedAdmission {
-    return issuedAt(record, this.#context.clock.nowMs());
+    return admissionAsOf(record, this.#context.clock.nowMs());
   }
 
   #list(): IssuedAdmission[] {
@@ -148,7 +148,7 @@ export class PkgAdmissions {
       return refusal;
     }
     if (!isRepeat) await this.#store.save({ ...record, state: 'used', usedBy: use });
-    await applications.save(admitted(application, record));
+    await applications.save(admitApplication(application, record));
     log({ event: 'admission-used', data: { admissionId, applicationId } });
     return 'admitted';
   }
@@ -157,7 +157,7 @@ export class PkgAdmissions {
 /**
  * Returns the application as approved by this admission. Roles and starting coins that the operator has already granted take precedence.
  */
-function admitted({ isKept: _, ...application }: Application, { startingCoins: wei }: AdmissionRecord): Application {
+function admitApplication({ isKept: _, ...application }: Application, { startingCoins: wei }: AdmissionRecord): Application {
   const roles = application.state === 'approved' ? application.roles : application.roles & MEMBER_ROLES || MEMBER_ROLES;
   const approved: Application = { ...application, state: 'approved', roles };
   if (wei === '0' || application.startingCoins !== undefined) return approved;

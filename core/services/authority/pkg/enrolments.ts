@@ -181,7 +181,7 @@ export class PkgEnrolments {
     const application = this.#ownApplication(id, applicantKey);
     if (application.state === 'approved') return application;
     throw new AppError('PKG_NOT_APPROVED', {
-      what: say`The application is ${stateWords[application.state]}.`,
+      what: say`The application is ${stateLabels[application.state]}.`,
       consequence: 'No pseudonym was enrolled.',
       remedy: application.state === 'pending' ? "Wait until the network's operator has approved it." : "Ask the network's operator.",
     });
@@ -228,7 +228,7 @@ export class PkgEnrolments {
         const seconds = limits.enrolmentSeconds;
         const own =
           widened.get(pseudonym.pseudonym) ??
-          reusable(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ??
+          reusableEnrolment(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ??
           nextExpiry(earlier?.enrolment.expiry, nowMs, seconds);
         const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
         // Always sign the enrolment again.
@@ -356,7 +356,7 @@ function statusOf(application: Application): ApplicationStatus {
   return { version: pkgMessagesVersion, applicationId, state, roles, reason };
 }
 
-const stateWords: Readonly<Record<ApplicationStatus['state'], Sentence>> = {
+const stateLabels: Readonly<Record<ApplicationStatus['state'], Sentence>> = {
   pending: say`pending`,
   approved: say`approved`,
   refused: say`refused`,
@@ -375,7 +375,7 @@ function unknownKey(reason: Sentence): AppError {
  * Returns the earlier enrolment if it has the wanted keys and roles, and more than half of its lifetime is left. Otherwise returns null.
  * A repeated request therefore gets the same enrolment.
  */
-function reusable(
+function reusableEnrolment(
   earlier: SignedEnrolment | undefined,
   wanted: Pseudonym,
   nowMs: number,

@@ -14,9 +14,9 @@ import { say } from '../../../base/sentence.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
 import {
   countNames,
+  describeMembersToKeep,
   type Endorsement,
   endorsementsIn,
-  keepingWords,
   type Member,
   type MemberEntry,
   memberListSchema,
@@ -154,7 +154,7 @@ export class KeptMembers {
     if (members.length === 0) return;
     await documents.save(document, { version: 1, id, members, isRefused: false });
     const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
-    const words = keepingWords(lacking, applications.all());
+    const words = describeMembersToKeep(lacking, applications.all());
     await this.#approvals.ask({ id, words, proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
   }
 

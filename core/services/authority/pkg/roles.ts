@@ -25,7 +25,10 @@ export function addRoleRoutes(app: FastifyInstance, context: AuthorityContext): 
   app.post('/v3/roles', async (request) => {
     const applicantKey = await applicantOf(context, request);
     const body = readJsonBody(bodyBytes(request), roleRequestSchema);
-    return { version: 3, ...(await applications.exclusively(() => receive(context, applications.byApplicant(applicantKey), body))) };
+    return {
+      version: 3,
+      ...(await applications.exclusively(() => handleRoleRequest(context, applications.byApplicant(applicantKey), body))),
+    };
   });
   app.get('/v3/roles', async (request) => {
     await requireOperator(request);
@@ -42,7 +45,11 @@ export function addRoleRoutes(app: FastifyInstance, context: AuthorityContext): 
   });
 }
 
-async function receive(context: AuthorityContext, application: Application | undefined, { role, again }: RoleRequest): Promise<RoleStatus> {
+async function handleRoleRequest(
+  context: AuthorityContext,
+  application: Application | undefined,
+  { role, again }: RoleRequest,
+): Promise<RoleStatus> {
   if (application === undefined) throw notMember();
   const { state, reason, roles, roleRequest: known } = application;
   if (state === 'refused' || state === 'revoked') return { role, state: 'refused', reason };

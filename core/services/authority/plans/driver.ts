@@ -16,7 +16,7 @@ import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
 import { stepSupport } from '../../../sharing/nodes/plan.ts';
 import { type FileStep, maySignFinalFile, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
-import { stepWords } from '../../../sharing/nodes/plan-words.ts';
+import { describePlanStep } from '../../../sharing/nodes/plan-words.ts';
 import { infoAt } from '../../company/authority-cards.ts';
 import type { Ceremonies } from '../ceremony/ceremonies.ts';
 import type { ChangeProposer } from '../changes/proposer.ts';
@@ -41,7 +41,7 @@ export interface DriverParts {
 }
 
 /** Records when this authority first saw a plan's current step, and when it may next attempt that step. */
-interface Turn {
+interface StepSchedule {
   readonly step: string;
   readonly sinceMs: number;
   dueMs: number;
@@ -51,7 +51,7 @@ interface Turn {
 export class PlanDriver {
   readonly #context: AuthorityContext;
   readonly #parts: DriverParts;
-  readonly #turns = new WeakMap<StoredPlan, Turn>();
+  readonly #turns = new WeakMap<StoredPlan, StepSchedule>();
 
   constructor(context: AuthorityContext, parts: DriverParts) {
     this.#context = context;
@@ -98,9 +98,9 @@ export class PlanDriver {
     turn.hasSucceeded = true;
   }
 
-  #turnAt(stored: StoredPlan, step: PlanStep): Turn {
+  #turnAt(stored: StoredPlan, step: PlanStep): StepSchedule {
     const { id, effects, record } = stored;
-    stored.step = stepWords(effects, step);
+    stored.step = describePlanStep(effects, step);
     const last = this.#turns.get(stored);
     const sinceMs = this.#context.clock.nowMs();
     // If the due time is further away than the longest possible wait, the clock was set back, so schedule the step again.

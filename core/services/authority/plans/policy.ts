@@ -85,7 +85,7 @@ export async function requireFileReady({ stopped }: AuthorityContext, { plan }: 
   await Promise.all(checks);
 }
 
-interface Claim {
+interface ProposedStep {
   readonly call: AuthoritiesCall;
   /** The network file that came with the call. */
   readonly text: string;
@@ -93,7 +93,7 @@ interface Claim {
   readonly latest: number;
 }
 
-async function isNextStep(context: AuthorityContext, effects: PlanEffects, { call, text, latest }: Claim): Promise<boolean> {
+async function isNextStep(context: AuthorityContext, effects: PlanEffects, { call, text, latest }: ProposedStep): Promise<boolean> {
   const { step, file } = await readStep(context, effects);
   if (step.kind === 'pay') return canonicalize(call) === canonicalize(paymentCall(effects, step.account));
   if (call.until > latest) return false;

@@ -3,7 +3,7 @@
  * approve once. The request names joining companies by their cards, which hold a node's URL and public keys.
  * This module checks that the plan can succeed, stores it, and records our own company's approval.
  */
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -94,7 +94,7 @@ export function requireReachableNetwork(effects: PlanEffects, request: PlanReque
 async function requirePossible({ followed, trade, chain, provider }: AuthorityContext, effects: PlanEffects): Promise<void> {
   const { start, authorities, payees } = effects;
   await requireJudgeStays(followed.network, authorities, trade, chain);
-  const treasuryWei = await asking(() => provider.getBalance(start.authorities.contract))();
+  const treasuryWei = await withChainErrors(() => provider.getBalance(start.authorities.contract))();
   if (treasuryWei < BigInt(payees.length) * JUDGE_WEI)
     throw planInvalid(say`This change is not possible: ${say`the treasury does not hold enough coins`}.`);
 }

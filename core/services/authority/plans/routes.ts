@@ -29,7 +29,7 @@ export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, stor
   // Accept any signer, because this authority knows no other authority's key yet.
   // The operators authenticate the plan by comparing its short code.
   addConsentRoute(app, base, store, { authenticate: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
-  followPlans(base, store, [upkeepOf(base, store)]);
+  followPlans(base, store, [createUpkeepTask(base, store)]);
 }
 
 export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, parts: DriverParts): BackgroundTask {
@@ -58,7 +58,7 @@ export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, 
     await send();
     return response;
   });
-  followPlans(context, store, [upkeepOf(context, store), async () => exchange.start(), () => driver.advance()]);
+  followPlans(context, store, [createUpkeepTask(context, store), async () => exchange.start(), () => driver.advance()]);
   return { stop: () => exchange.idle() };
 }
 
@@ -73,7 +73,7 @@ function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStor
  * Returns a task that ends expired plans, records the operator's approvals, and notifies the company's node of the validators and storage
  * nodes that the running plans need.
  */
-function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void> {
+function createUpkeepTask({ home }: AuthorityBase, store: PlanStore): () => Promise<void> {
   let assigned: string | undefined;
   return async () => {
     await store.endExpired();

@@ -15,7 +15,7 @@ import { type Consents, consentsSchema, lastSecondOf, planCode, planId, planSche
 import { effectsOf, type PlanEffects, withAccount } from '../../../sharing/nodes/plan-effects.ts';
 import type { PlanProgress } from '../../../sharing/nodes/plan-progress.ts';
 import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
-import { planWords, proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { describePlan, proposerOf } from '../../../sharing/nodes/plan-words.ts';
 import { type Approvals, approvalsFull, othersAmong } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 
@@ -39,7 +39,7 @@ const recordSchema = z.strictObject({
 const planDocument = documentFamily('plan-', recordSchema);
 type PlanRecord = z.infer<typeof recordSchema>;
 
-const dropWords = {
+const dropReasons = {
   overtaken: say`Another change took effect first.`,
   expired: say`The change was not completed in time.`,
   cancelled: say`A company gave up the ceremony.`,
@@ -155,7 +155,7 @@ export class PlanStore {
     return this.#mutex(async () => {
       if (stored.record.ending !== undefined) return;
       if (ending === 'done') await this.#approvals.finish(id);
-      else await this.#approvals.drop(id, dropWords[ending]);
+      else await this.#approvals.drop(id, dropReasons[ending]);
       await this.#save(stored, { ending });
       this.#base.log({ event: 'plan-ended', data: { id, ending } });
       const ended = this.all().filter(({ record }) => record.ending !== undefined);
@@ -187,7 +187,7 @@ export class PlanStore {
   async #ask({ id, effects, record: { consents } }: StoredPlan): Promise<void> {
     await this.#approvals.ask({
       id,
-      words: planWords(effects),
+      words: describePlan(effects),
       proposer: proposerOf(effects),
       signed: consents.flatMap(({ author }) => withAccount(approversOf(effects), author)?.name ?? []),
       awaited: othersAmong(missingApprovals(effects, consents).companies, this.#base),
@@ -230,9 +230,9 @@ export function readersOf(store: PlanStore): { key: Hex; untilMs: number }[] {
 export function progressOf(stored: StoredPlan): PlanProgress {
   const { id, effects, record, step = null, stepFailure = null, peerFailures } = stored;
   const isCeremony = effects.plan.ceremony !== undefined;
-  const view = { id, code: planCode(id), words: planWords(effects), isCeremony, missing: [], step: null, error: null };
+  const view = { id, code: planCode(id), words: describePlan(effects), isCeremony, missing: [], step: null, error: null };
   if (record.ending === 'done') return { ...view, state: 'done' };
-  if (record.ending !== undefined) return { ...view, state: 'dropped', error: dropWords[record.ending] };
+  if (record.ending !== undefined) return { ...view, state: 'dropped', error: dropReasons[record.ending] };
   if (isAgreed(stored)) return { ...view, state: 'running', step, error: stored.nodeFailures ?? stepFailure };
   const { companies } = missingApprovals(effects, record.consents);
   const failures = companies.flatMap(({ account }) => peerFailures.get(account) ?? []);

@@ -24,15 +24,15 @@ const agreedDocument = documentFamily('terms-agreed-', termsChoiceSchema);
 const textDocument = documentFamily('terms-text-', termsSchema);
 
 /** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
-export async function attachTerms(participant: LocalHome, datasetId: Hex, typed: string | null): Promise<Hex | null> {
-  await requireVersion2Dataset(participant, datasetId);
-  const terms = await saveTerms(participant, typed);
-  await participant.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
+export async function attachTerms(openHome: LocalHome, datasetId: Hex, typed: string | null): Promise<Hex | null> {
+  await requireVersion2Dataset(openHome, datasetId);
+  const terms = await saveTerms(openHome, typed);
+  await openHome.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
   return terms;
 }
 
 /** Stores the text of an owner's terms, and returns its hash. @throws AppError `TERMS_OF_USE_INVALID` */
-export async function saveTerms(participant: LocalHome, typed: string | null): Promise<Hex | null> {
+export async function saveTerms(openHome: LocalHome, typed: string | null): Promise<Hex | null> {
   // Text copied from a word processor can contain unusual line breaks and invisible characters, so normalize it.
   const text = typed
     ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
@@ -44,15 +44,15 @@ export async function saveTerms(participant: LocalHome, typed: string | null): P
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  return text === undefined ? null : saveTermsText(participant, text);
+  return text === undefined ? null : saveTermsText(openHome, text);
 }
 
 /**
  * Refuses a version 1 dataset. An offer uses a version 2 copy with another id, so the terms of the original would not apply to it.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
-export async function requireVersion2Dataset(participant: LocalHome, datasetId: Hex): Promise<void> {
-  if ((await requireDataset(participant, datasetId)).version === 2) return;
+export async function requireVersion2Dataset(openHome: LocalHome, datasetId: Hex): Promise<void> {
+  if ((await requireDataset(openHome, datasetId)).version === 2) return;
   throw new AppError('DATASET_OF_VERSION_1', {
     what: 'This dataset was imported with the first version of Vouchsafe.',
     consequence: 'It can have neither terms of use nor an entry in the catalogue.',
@@ -64,12 +64,12 @@ export async function requireVersion2Dataset(participant: LocalHome, datasetId: 
  * Returns the hash of a dataset's terms, or null.
  * A part inherits the current terms of the dataset from which it was cut, until its own are set or removed.
  */
-export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Promise<Hex | null> {
-  const { documents } = participant;
+export async function termsOfDataset(openHome: LocalHome, datasetId: Hex): Promise<Hex | null> {
+  const { documents } = openHome;
   const own = await documents.load(attachedTermsDocument(datasetId));
   if (own !== undefined) return own.terms;
   const part = (await documents.load(lineageDocument(datasetId)))?.part;
-  return part ? termsOfDataset(participant, part.sourceId) : null;
+  return part ? termsOfDataset(openHome, part.sourceId) : null;
 }
 
 /** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
@@ -90,12 +90,12 @@ async function saveTermsText({ documents }: LocalHome, text: string): Promise<He
  * Returns the text of the terms with this hash. Looks first among the built-in licences, then in the home, and then at the proxies.
  * @throws AppError `TERMS_OF_USE_MISSING`
  */
-export async function termsText(participant: TradingHome, hash: Hex, pseudonymIndex = 0): Promise<string> {
+export async function termsText(openHome: TradingHome, hash: Hex, pseudonymIndex = 0): Promise<string> {
   const licence = licenceOf(hash);
   if (licence !== null) return licences[licence];
-  const stored = await participant.documents.load(textDocument(hash));
+  const stored = await openHome.documents.load(textDocument(hash));
   if (stored !== undefined) return stored.text;
-  const { proxies, retired = [] } = catalogueSources(participant, pseudonymIndex);
+  const { proxies, retired = [] } = catalogueSources(openHome, pseudonymIndex);
   for await (const response of resultsOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
     if ('value' in response && termsHash(response.value) === hash) return response.value;
   throw new AppError('TERMS_OF_USE_MISSING', {
@@ -109,26 +109,26 @@ export async function termsText(participant: TradingHome, hash: Hex, pseudonymIn
  * Uploads the owner's custom terms to the proxies. Call this function before an offer or a catalogue entry refers to the terms.
  * @throws AppError if too few proxies accept the terms
  */
-export async function leaveTerms(participant: TradingHome, pseudonymIndex: number, hash: Hex | null): Promise<void> {
+export async function uploadTerms(openHome: TradingHome, pseudonymIndex: number, hash: Hex | null): Promise<void> {
   if (hash === null || licenceOf(hash) !== null) return;
-  const text = await termsText(participant, hash, pseudonymIndex);
-  const failure = await sendToProxies(catalogueSources(participant, pseudonymIndex), (proxy) => proxy.putTerms(text));
+  const text = await termsText(openHome, hash, pseudonymIndex);
+  const failure = await sendToProxies(catalogueSources(openHome, pseudonymIndex), (proxy) => proxy.putTerms(text));
   if (failure !== undefined) throw failure;
 }
 
 /** Records that the buyer agrees to these terms for an offer, and stores their text. @throws AppError `TERMS_OF_USE_MISSING` */
-export async function agreeToTerms(participant: TradingHome, offerId: string, terms: Hex): Promise<void> {
-  await saveTermsText(participant, await termsText(participant, terms));
-  await participant.documents.save(agreedDocument(offerId), { version: 1, terms });
+export async function agreeToTerms(openHome: TradingHome, offerId: string, terms: Hex): Promise<void> {
+  await saveTermsText(openHome, await termsText(openHome, terms));
+  await openHome.documents.save(agreedDocument(offerId), { version: 1, terms });
 }
 
 /**
  * Checks that the buyer has agreed to the offer's terms. Call it just before paying, because the owner can replace the offer.
  * @throws AppError `TERMS_OF_USE_NOT_AGREED`
  */
-export async function requireAgreed(participant: LocalHome, offerId: string, words: string): Promise<void> {
-  const { terms } = statedIn(words);
-  if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId)))?.terms) return;
+export async function requireAgreed(openHome: LocalHome, offerId: string, description: string): Promise<void> {
+  const { terms } = statedIn(description);
+  if (terms === null || terms === (await openHome.documents.load(agreedDocument(offerId)))?.terms) return;
   const what = 'This offer has terms of use that you have not agreed to.';
   const remedy = 'Read its current terms. If you agree to them, buy again.';
   throw new AppError('TERMS_OF_USE_NOT_AGREED', { what, consequence: 'Nothing was paid.', remedy }, { data: { terms } });

@@ -43,8 +43,8 @@ export function chainPart(status: IndexStatus, urls: readonly string[], nowMs: n
 }
 
 export function authoritiesPart(hosts: readonly HostEvidence[], majority: number, nowMs: number): ConnectionPartView {
-  const silence = (places: string) =>
-    hosts.length === 1 ? say`The key service does not answer at ${places}.` : say`No authority answers at ${places}.`;
+  const silence = (addresses: string) =>
+    hosts.length === 1 ? say`The key service does not answer at ${addresses}.` : say`No authority answers at ${addresses}.`;
   return servicePart(hosts, { working: majority, limited: majority }, silence, nowMs);
 }
 
@@ -52,7 +52,7 @@ export function storagePart(hosts: readonly HostEvidence[], threshold: number, n
   // An offer needs `2 * threshold - 1` storage nodes, and a delivery needs `threshold`.
   // A network of version 1 can have fewer nodes than such an offer needs, so the number is capped.
   const needed = { working: Math.min(2 * threshold - 1, hosts.length), limited: threshold };
-  return servicePart(hosts, needed, (places) => say`No storage node answers at ${places}.`, nowMs);
+  return servicePart(hosts, needed, (addresses) => say`No storage node answers at ${addresses}.`, nowMs);
 }
 
 export function connectionOf(parts: Omit<ConnectionView, 'state'>): ConnectionView {
@@ -66,7 +66,7 @@ export function connectionOf(parts: Omit<ConnectionView, 'state'>): ConnectionVi
 function servicePart(
   hosts: readonly HostEvidence[],
   needed: { readonly working: number; readonly limited: number },
-  silence: (places: string) => Sentence,
+  silence: (addresses: string) => Sentence,
   nowMs: number,
 ): ConnectionPartView {
   const answering = hosts.filter((host) => hasAnswered(host, nowMs)).length;
@@ -81,8 +81,8 @@ function servicePart(
   const answeredAtMs = times.length === 0 ? null : Math.max(...times);
   const failing = hostsAndPorts(failed.map(({ url }) => url));
   if (failed.length === 0) {
-    const places = hostsAndPorts(hosts.filter((host) => !hasAnswered(host, nowMs)).map(({ url }) => url)).join(', ');
-    const why = state === 'unknown' ? say`Vouchsafe is waiting for an answer from ${places}.` : null;
+    const addresses = hostsAndPorts(hosts.filter((host) => !hasAnswered(host, nowMs)).map(({ url }) => url)).join(', ');
+    const why = state === 'unknown' ? say`Vouchsafe is waiting for an answer from ${addresses}.` : null;
     return { state, answeredAtMs, failing, why, remedy: null };
   }
 

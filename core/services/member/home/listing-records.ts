@@ -28,8 +28,8 @@ export type StoredListing = z.infer<typeof storedSchema>;
 
 export const listingDocument = documentFamily('listing-', storedSchema);
 
-export function storedListings(participant: LocalHome): Promise<StoredListing[]> {
-  return participant.records(listingDocument);
+export function storedListings(openHome: LocalHome): Promise<StoredListing[]> {
+  return openHome.records(listingDocument);
 }
 
 export const newestListing = ({ versions }: StoredListing): Listing => (versions.at(-1) as Version).listing;

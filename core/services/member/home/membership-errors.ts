@@ -9,7 +9,7 @@ import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
 
 const DELEGATE_WARNING_SECONDS = 60 * 86_400;
-export const roleWords = { owner: say`owner`, consumer: say`buyer` };
+export const roleLabels = { owner: say`owner`, consumer: say`buyer` };
 
 export function notApplied(): AppError {
   return new AppError('IDENTITY_NOT_APPLIED', {
@@ -70,22 +70,22 @@ export function delegateEnrolmentLost(): AppError {
 }
 
 /** The error for a pseudonym without a valid enrolment in `role`. `cause` says what the enrolment lacks, or why it was not renewed. */
-export function notLive(address: Hex, role: keyof typeof roleWords, cause?: AppError): AppError {
+export function notLive(address: Hex, role: keyof typeof roleLabels, cause?: AppError): AppError {
   return new AppError(
     'IDENTITY_NOT_LIVE',
     {
-      what: cause?.sentences.what ?? say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
+      what: cause?.sentences.what ?? say`The pseudonym ${address} is not enrolled as ${roleLabels[role]}, or its enrolment has ended.`,
       consequence: 'Nothing was proved and nothing was sent.',
       remedy:
-        cause?.sentences.remedy ?? say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
+        cause?.sentences.remedy ?? say`Use a pseudonym that is enrolled as ${roleLabels[role]}, or ask the operator to approve this role.`,
     },
     { data: { pseudonym: address, role }, cause },
   );
 }
 
-export function roleMissing(address: Hex, role: keyof typeof roleWords): AppError {
+export function roleMissing(address: Hex, role: keyof typeof roleLabels): AppError {
   return new AppError('ROLE_MISSING', {
-    what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}.`,
+    what: say`The pseudonym ${address} is not enrolled as ${roleLabels[role]}.`,
     consequence: 'The membership stays as it is.',
     remedy:
       'Add the role under "Identity and coins" in Settings, or with `vouchsafe identity add-role` in the home that has your recovery phrase.',

@@ -24,7 +24,7 @@ import { isDamage } from '../../../sharing/finished-steps.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
 import { type Applicant, applicantSchema } from '../../../sharing/pkg-messages.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
-import { bring } from '../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../sharing/workflow.ts';
 import { delegateCannot } from './delegation.ts';
 import { holdAdmission } from './held-admission.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
@@ -316,7 +316,7 @@ export class Membership {
     // The chain may have the enrolment already, after a crash or a restore from the recovery phrase.
     const isRecorded = async () => ((await chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry);
     const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
-    await bring(isRecorded, () => outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, call));
+    await submitOrAcceptDone(isRecorded, () => outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, call));
   }
 
   /** Returns the enrolment of each pseudonym, as the chain has it. */

@@ -1,5 +1,5 @@
 /**
- * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as a `Participant`.
+ * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as a `OpenHome`.
  * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
  * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
  */
@@ -16,15 +16,15 @@ import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { recallFailover } from '../../network/stored-failover.ts';
-import { Participant, type ParticipantConfig } from './participant.ts';
+import { OpenHome, type OpenHomeConfig } from './participant.ts';
 import { type Identity, initializeHome, readHome } from './person-home.ts';
 
-export interface HomeConfig extends ParticipantConfig {
+export interface HomeConfig extends OpenHomeConfig {
   /** The home's store, if the caller keeps it open. */
   readonly store?: HomeStore;
 }
 
-interface JoiningConfig extends ParticipantConfig {
+interface JoiningConfig extends OpenHomeConfig {
   readonly networkFile: string;
   /** An existing recovery phrase. If it is absent, a new phrase is generated. */
   readonly phrase?: string;
@@ -34,21 +34,21 @@ interface JoiningConfig extends ParticipantConfig {
  * Opens a home that was left behind by an interrupted attempt to join a network.
  * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied to the PKG.
  */
-export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
+export async function unlockUnfinishedHome(config: JoiningConfig): Promise<OpenHome | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
-  const participant = await openParticipant(config).catch((error: unknown) => {
+  const openHome = await unlockMemberHome(config).catch((error: unknown) => {
     if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
     return undefined;
   });
-  if (participant === undefined || isUnfinishedAttempt(participant, config)) return participant;
-  await participant.close();
+  if (openHome === undefined || isUnfinishedAttempt(openHome, config)) return openHome;
+  await openHome.close();
   return undefined;
 }
 
-function isUnfinishedAttempt(participant: Participant, { networkFile, phrase }: JoiningConfig): boolean {
-  const { applicationId, networkSigner } = participant.membership.identity;
-  if (participant.delegate !== undefined) return false;
-  const isSamePerson = phrase === undefined || parsePhrase(phrase) === participant.phrase;
+function isUnfinishedAttempt(openHome: OpenHome, { networkFile, phrase }: JoiningConfig): boolean {
+  const { applicationId, networkSigner } = openHome.membership.identity;
+  if (openHome.delegate !== undefined) return false;
+  const isSamePerson = phrase === undefined || parsePhrase(phrase) === openHome.phrase;
   return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
 }
 
@@ -57,22 +57,22 @@ function isUnfinishedAttempt(participant: Participant, { networkFile, phrase }: 
  * Returns the recovery phrase to show to the user.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */
-export async function createParticipant(config: JoiningConfig): Promise<{ participant: Participant; phrase: string }> {
+export async function createMemberHome(config: JoiningConfig): Promise<{ openHome: OpenHome; phrase: string }> {
   const { signer } = readNetworkFile(config.networkFile);
   const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
-    return { participant: await assemble(config, store, { isJoining: true }), phrase };
+    return { openHome: await assemble(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
     throw error;
   }
 }
 
-/** Opens a home made by {@link createParticipant}. */
-export async function openParticipant(config: HomeConfig): Promise<Participant> {
+/** Opens a home made by {@link createMemberHome}. */
+export async function unlockMemberHome(config: HomeConfig): Promise<OpenHome> {
   const store = config.store?.lend() ?? (await HomeStore.open(config.home, config.lock));
   return assemble(config, store).catch(async (error: unknown) => {
     await store.close();
@@ -84,9 +84,9 @@ export async function openParticipant(config: HomeConfig): Promise<Participant> 
  * Looks for a newer network file. If the result is true, the caller must reopen the home.
  * An unusable file is only reported, because the user must still be able to withdraw money from the markets of the old file.
  */
-export async function fetchNewerNetwork(participant: Participant, onUnusable: (error: AppError) => void): Promise<boolean> {
+export async function fetchNewerNetwork(openHome: OpenHome, onUnusable: (error: AppError) => void): Promise<boolean> {
   try {
-    return await participant.renewNetwork();
+    return await openHome.renewNetwork();
   } catch (error) {
     if (!isAppError(error)) throw error;
     onUnusable(error);
@@ -94,18 +94,14 @@ export async function fetchNewerNetwork(participant: Participant, onUnusable: (e
   }
 }
 
-/** Returns `participant` if it has the latest network file. Otherwise closes it, and opens the home again. */
-export async function withLatestNetwork(
-  participant: Participant,
-  config: HomeConfig,
-  onUnusable: (error: AppError) => void,
-): Promise<Participant> {
-  if (!(await fetchNewerNetwork(participant, onUnusable))) return participant;
-  await participant.close();
-  return openParticipant(config);
+/** Returns `openHome` if it has the latest network file. Otherwise closes it, and opens the home again. */
+export async function withLatestNetwork(openHome: OpenHome, config: HomeConfig, onUnusable: (error: AppError) => void): Promise<OpenHome> {
+  if (!(await fetchNewerNetwork(openHome, onUnusable))) return openHome;
+  await openHome.close();
+  return unlockMemberHome(config);
 }
 
-async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining = false } = {}): Promise<Participant> {
+async function assemble(config: OpenHomeConfig, store: HomeStore, { isJoining = false } = {}): Promise<OpenHome> {
   const { documents, identity, network } = await readHome(store);
   const engine = await createMclEngine();
   const encoded = fromHex(network.pkg.parameters);
@@ -117,7 +113,7 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
     });
 
   await recallFailover(documents);
-  const participant = new Participant({
+  const openHome = new OpenHome({
     config,
     store,
     documents,
@@ -127,8 +123,8 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
     parameters: isJoining ? decodePublicParameters(engine, encoded) : decodedOnUse(engine, encoded),
     seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
   });
-  await participant.memory.load(config.onUnreadable);
-  return participant;
+  await openHome.memory.load(config.onUnreadable);
+  return openHome;
 }
 
 /**

@@ -77,7 +77,7 @@ import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person
 import { readerKeys } from './reader-keys.ts';
 import { completeWorld, type World } from './world.ts';
 
-export interface ParticipantConfig extends SealingWatch {
+export interface OpenHomeConfig extends SealingWatch {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Overrides the JSON-RPC URLs in the network file. */
@@ -94,7 +94,7 @@ export interface ParticipantConfig extends SealingWatch {
 
 /** The contents of an opened home. */
 interface OpenedHome {
-  readonly config: ParticipantConfig;
+  readonly config: OpenHomeConfig;
   readonly store: HomeStore;
   readonly documents: Documents;
   readonly identity: Identity;
@@ -108,7 +108,7 @@ interface OpenedHome {
 const RENEWAL_MS = 3000;
 
 /** An open home with everything that the workflows need. Close it when done. */
-export class Participant {
+export class OpenHome {
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
@@ -137,7 +137,7 @@ export class Participant {
   readonly world: World;
   readonly clock: Clock;
   readonly random: Random;
-  readonly #config: ParticipantConfig;
+  readonly #config: OpenHomeConfig;
   readonly #store: HomeStore;
   readonly #seed: PersonSeed;
   readonly #keys = new Map<number, PseudonymKeys>();

@@ -1,16 +1,16 @@
 /**
- * Three narrower views of `Participant`, the class that represents a member's open home. A function takes the smallest view that it needs.
+ * Three narrower views of `OpenHome`, the class that represents a member's open home. A function takes the smallest view that it needs.
  * Its signature then shows whether it works offline, reads the chain, or can spend money.
  */
-import type { Participant } from './participant.ts';
+import type { OpenHome } from './participant.ts';
 
 type Storage = 'home' | 'documents' | 'record' | 'records' | 'tables' | 'folders' | 'receivedFolder';
 
 /** The home's files and keys. A function that takes this works without a network. */
-export type LocalHome = Pick<Participant, Storage | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;
+export type LocalHome = Pick<OpenHome, Storage | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;
 
 /** Adds read access to the chain, which can fail while offline. */
-export type ReadingHome = LocalHome & Pick<Participant, 'index' | 'chain' | 'trade'>;
+export type ReadingHome = LocalHome & Pick<OpenHome, 'index' | 'chain' | 'trade'>;
 
 /** Adds proving, sending transactions and calling services. It exposes neither the recovery phrase nor the membership. */
-export type TradingHome = ReadingHome & Pick<Participant, 'engine' | 'parameters' | 'prover' | 'checkKeys' | 'outbox' | 'pkg' | 'proxies'>;
+export type TradingHome = ReadingHome & Pick<OpenHome, 'engine' | 'parameters' | 'prover' | 'checkKeys' | 'outbox' | 'pkg' | 'proxies'>;

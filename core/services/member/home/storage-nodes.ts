@@ -7,7 +7,7 @@ import type { AppError } from '../../../base/app-error.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { retiredProxies } from '../../../sharing/network-proxies.ts';
 import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
-import type { CataloguePlace } from '../../../sharing/trade/catalogue.ts';
+import type { CatalogueDeployment } from '../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import type { TradingHome } from './ports.ts';
@@ -19,7 +19,7 @@ export interface CatalogueSources {
   readonly retired?: readonly CatalogueProxy[];
   /** The number of proxies that must accept each change to the catalogue. */
   readonly quorum: number;
-  readonly place: CataloguePlace;
+  readonly deployment: CatalogueDeployment;
   readonly documents: Documents;
 }
 
@@ -27,12 +27,12 @@ export interface CatalogueSources {
 export const PROXY_READ_TIMEOUT_MS = 60_000;
 
 /** @throws AppError `NETWORK_NOT_UPGRADED` */
-export function catalogueSources(participant: TradingHome, pseudonymIndex: number): CatalogueSources {
-  requireUpgraded(participant);
-  const { place, documents } = tradeTools(participant);
-  const keys = participant.keysOf(pseudonymIndex);
-  const retired = participant.proxies(keys, retiredProxies(participant.network));
-  return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
+export function catalogueSources(openHome: TradingHome, pseudonymIndex: number): CatalogueSources {
+  requireUpgraded(openHome);
+  const { deployment, documents } = tradeTools(openHome);
+  const keys = openHome.keysOf(pseudonymIndex);
+  const retired = openHome.proxies(keys, retiredProxies(openHome.network));
+  return { deployment, documents, proxies: openHome.proxies(keys), retired, quorum: 2 * deployment.market.threshold - 1 };
 }
 
 /** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */

@@ -18,26 +18,26 @@ import type { TradingHome } from './ports.ts';
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 
 /** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
-export function tradeTools(participant: TradingHome, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
-  const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
+export function tradeTools(openHome: TradingHome, watch: Watch = {}, address = openHome.network.contracts.tradeMarket): TradeTools {
+  const { documents, network, engine, parameters, chain, pkg, keysOf, random } = openHome;
   const market = network.markets.find((known) => known.address === address);
   assert(market !== undefined, 'the address must be a version 2 market of this network');
-  const place = { chainId: BigInt(network.chain.chainId), ...network.contracts, market };
-  const transfer = transferOf(participant, watch);
-  const trade = participant.trade.at(market.address);
-  const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
-  const holders: TradeTools['holders'] = (keys) => participant.proxies(keys, holdersOf(network.markets, market.address));
+  const deployment = { chainId: BigInt(network.chain.chainId), ...network.contracts, market };
+  const transfer = transferOf(openHome, watch);
+  const trade = openHome.trade.at(market.address);
+  const proxies: TradeTools['proxies'] = (keys) => openHome.proxies(keys, market.proxies);
+  const holders: TradeTools['holders'] = (keys) => openHome.proxies(keys, holdersOf(network.markets, market.address));
 
   const atMarket = async (call: ChainCall): Promise<ChainCall> => {
     if ('to' in call || call.contract !== 'tradeMarket') return call;
-    if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
+    if (needCheckedKeys.includes(call.method)) await openHome.checkKeys(keysWatch(watch), market);
     return { ...call, address: market.address };
   };
   const outbox: TradeTools['outbox'] = {
-    perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await atMarket(call), ...rest),
-    performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await atMarket(call), ...rest),
+    perform: async (name, account, call, ...rest) => openHome.outbox.perform(name, account, await atMarket(call), ...rest),
+    performAgain: async (name, account, call, ...rest) => openHome.outbox.performAgain(name, account, await atMarket(call), ...rest),
   };
-  return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, holders, keysOf, random, transfer };
+  return { documents, deployment, engine, parameters, chain, trade, outbox, pkg, proxies, holders, keysOf, random, transfer };
 }
 
 function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {
@@ -53,8 +53,8 @@ function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {
 }
 
 /** Returns the SHA-256 of a market's proving key. Keys can differ between markets, because each ceremony makes new keys. */
-export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
-  const entry = place.market.circuits[circuit];
+export function provingKeyOf({ deployment }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
+  const entry = deployment.market.circuits[circuit];
   assert(entry !== undefined, 'a market must have keys for both circuits');
   return entry.provingKey.sha256;
 }

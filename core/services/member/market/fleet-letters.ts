@@ -10,7 +10,7 @@ import type { InvitationKey } from '../../../sharing/fleets/invitation.ts';
 import type { RefusalCause } from '../../../sharing/fleets/limits.ts';
 import type { Mailbox } from '../../../sharing/mailboxes/letter.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
-import type { Participant } from '../home/participant.ts';
+import type { OpenHome } from '../home/participant.ts';
 
 /** Both sides use their first pseudonym, because a delegate (a member's home on an unattended computer) has no other. */
 export const FLEET_PSEUDONYM = 0;
@@ -24,7 +24,7 @@ export const sentSchema = z.strictObject({ serial: z.int(), digest: z.string() }
 
 export const digestOf = (content: object): string => hash('sha256', JSON.stringify(content));
 
-export async function hasRole({ chain, applied, keysOf }: Participant, role: number): Promise<boolean> {
+export async function hasRole({ chain, applied, keysOf }: OpenHome, role: number): Promise<boolean> {
   const entity = await whileOnline(() => chain.entity(keysOf(FLEET_PSEUDONYM).account.address), null);
   return ((entity?.roles ?? applied.roles) & role) !== 0;
 }

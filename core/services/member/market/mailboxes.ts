@@ -59,16 +59,16 @@ export function mailboxId(opener: Hex, secret: Hex): Hex {
  * @throws AppError `MAILBOX_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
 export async function readLetters(
-  participant: TradingHome,
+  openHome: TradingHome,
   pseudonymIndex: number,
   mailbox: Mailbox,
   sentSerial = 0,
 ): Promise<MailboxContents> {
-  const sources = catalogueSources(participant, pseudonymIndex);
-  const reader = participant.keysOf(pseudonymIndex).account.address;
+  const sources = catalogueSources(openHome, pseudonymIndex);
+  const reader = openHome.keysOf(pseudonymIndex).account.address;
   const address = addressOf(mailbox);
-  const proof = readingProof(reader, sources.place, mailbox);
-  const isValid = cachingVerifier((letter: Letter) => isLetterOf(mailboxIdOf(address), letter, sources.place), new Set());
+  const proof = readingProof(reader, sources.deployment, mailbox);
+  const isValid = cachingVerifier((letter: Letter) => isLetterOf(mailboxIdOf(address), letter, sources.deployment), new Set());
   const copies = await fromNodes(sources, async (node) => (await node.letters(address, proof)).filter(isValid));
   const letters = newestLetters(copies.flat());
   const own = letters.find(({ author, serial }) => author === reader && serial >= sentSerial);
@@ -81,27 +81,27 @@ export async function readLetters(
  * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, and those of {@link readLetters}
  */
 export async function sendLetter(
-  participant: TradingHome,
+  openHome: TradingHome,
   pseudonymIndex: number,
   mailbox: Mailbox,
   box: Uint8Array,
   options: SendOptions = {},
 ): Promise<Letter> {
-  const sources = catalogueSources(participant, pseudonymIndex);
-  const { account } = participant.keysOf(pseudonymIndex);
+  const sources = catalogueSources(openHome, pseudonymIndex);
+  const { account } = openHome.keysOf(pseudonymIndex);
   const isOpener = account.address === mailbox.opener;
   assert(isOpener || options.rules === undefined, 'only the opener may set the rules of a mailbox');
   requireSize(box, isOpener ? OPENER_BOX_BYTES_MAX : GUEST_BOX_BYTES_MAX);
 
-  const { letters } = await readLetters(participant, pseudonymIndex, mailbox);
-  const opening = isOpener ? signOpening(account, sources.place, mailbox.secret) : (letters[0]?.opening ?? options.opening);
+  const { letters } = await readLetters(openHome, pseudonymIndex, mailbox);
+  const opening = isOpener ? signOpening(account, sources.deployment, mailbox.secret) : (letters[0]?.opening ?? options.opening);
   if (opening === undefined) throw unknownMailbox();
   const storedSerial = letters.find(({ author }) => author === account.address)?.serial ?? 0;
   // The serial is at least the current time.
   // It then exceeds what readers have seen, even if both the home and the nodes have forgotten the last serial.
-  const serial = Math.max(Math.floor(participant.clock.nowMs()), storedSerial + 1, (options.sentSerial ?? 0) + 1);
+  const serial = Math.max(Math.floor(openHome.clock.nowMs()), storedSerial + 1, (options.sentSerial ?? 0) + 1);
   const rules = isOpener ? (options.rules ?? rulesIn(letters)) : null;
-  const letter = signLetter(account, sources.place, mailbox, { opening, serial, rules, box: toHex(box) });
+  const letter = signLetter(account, sources.deployment, mailbox, { opening, serial, rules, box: toHex(box) });
   requireAdmitted(letters, letter);
 
   const failure = await sendToProxies(sources, (node) => node.putLetter(letter));
@@ -114,12 +114,8 @@ export async function sendLetter(
  * `known` maps each id to the `state` of its last reading, or to null. A mailbox that the nodes have lost counts as changed.
  * @throws the errors of {@link readLetters}
  */
-export async function changedMailboxes(
-  participant: TradingHome,
-  pseudonymIndex: number,
-  known: ReadonlyMap<Hex, Hex | null>,
-): Promise<Hex[]> {
-  const sources = catalogueSources(participant, pseudonymIndex);
+export async function changedMailboxes(openHome: TradingHome, pseudonymIndex: number, known: ReadonlyMap<Hex, Hex | null>): Promise<Hex[]> {
+  const sources = catalogueSources(openHome, pseudonymIndex);
   const lists = await fromNodes(sources, (node) => node.mailboxStates());
   const statesAtNodes = lists.map((list) => new Map(list.map(({ id, state }) => [id, state])));
   const empty = stateOf([]);

@@ -15,11 +15,11 @@ interface PastTrades {
 }
 
 /** Counts the ended sales of a pseudonym. If it has a confirmed company name, all pseudonyms with that name are counted together. */
-export async function pastTrades(participant: TradingHome, owner: Hex): Promise<PastTrades> {
-  const names = await confirmedNames(participant);
+export async function pastTrades(openHome: TradingHome, owner: Hex): Promise<PastTrades> {
+  const names = await confirmedNames(openHome);
   const company = names.find(({ address }) => address === owner)?.name;
   const owners = company === undefined ? [owner] : names.filter(({ name }) => name === company).map(({ address }) => address as Hex);
-  const sales = await participant.index.read((tables) => owners.flatMap((each) => [...tables.endedSales(each)]));
+  const sales = await openHome.index.read((tables) => owners.flatMap((each) => [...tables.endedSales(each)]));
   const { paid = [], 'at-fault': atFault = [] } = Object.groupBy(sales, ({ state }) => state);
   const count = (group: typeof sales) => group.reduce((sum, { periods }) => sum + periods.length, 0);
   return { paid: count(paid), buyers: new Set(paid.map(({ request }) => request.buyer)).size, atFault: count(atFault) };

@@ -56,10 +56,10 @@ async function ruleSupportOf<Name>(
 }
 
 /** Asks the storage nodes of a market, by default the newest. The result identifies them by their numbers, which start at 1. */
-export function nodesKnowing(participant: TradingHome, rules: readonly string[], market?: Hex): Promise<RuleSupport<number>> {
-  const { proxies, place } = tradeTools(participant, {}, market);
-  const nodes = proxies(participant.keysOf(0)).map((node, position) => [position + 1, node] as const);
-  return ruleSupportOf(rules, nodes, 2 * place.market.threshold - 1);
+export function nodesKnowing(openHome: TradingHome, rules: readonly string[], market?: Hex): Promise<RuleSupport<number>> {
+  const { proxies, deployment } = tradeTools(openHome, {}, market);
+  const nodes = proxies(openHome.keysOf(0)).map((node, position) => [position + 1, node] as const);
+  return ruleSupportOf(rules, nodes, 2 * deployment.market.threshold - 1);
 }
 
 /**

@@ -14,26 +14,26 @@ import { maintainMembership } from '../membership/identity/renewal.ts';
 import { maintainRoles } from '../membership/identity/roles.ts';
 import { watchConnection } from '../membership/network/connection-watch.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
-import { aboutMembership, type Member } from '../work/member.ts';
+import { aboutMembership, type MemberContext } from '../work/member.ts';
 import { watchChain } from './chain-watch.ts';
 
 export { resumeJob } from './job-steps.ts';
 export { unfinishedJobs } from './unfinished-jobs.ts';
 
 /** Starts the agenda and the tasks that belong to no feature. Returns the task that polls the chain. */
-export async function startBackgroundWork(member: Member): Promise<Task> {
-  const { participant, agenda, scheduler } = member;
+export async function startBackgroundWork(member: MemberContext): Promise<Task> {
+  const { openHome, agenda, scheduler } = member;
   // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
-  await participant.tables;
-  agenda.resume((await unfinishedDeletions(participant.documents)).map((id) => ({ kind: 'deletion', id })));
+  await openHome.tables;
+  agenda.resume((await unfinishedDeletions(openHome.documents)).map((id) => ({ kind: 'deletion', id })));
   agenda.begin();
 
   const fetchNewKeys = async () => {
-    await scheduleNewKeys(participant, (id) => agenda.add({ kind: 'dataset', id }));
+    await scheduleNewKeys(openHome, (id) => agenda.add({ kind: 'dataset', id }));
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
-  if (await hasBacklog(participant.documents)) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
+  if (await hasBacklog(openHome.documents)) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
 
   watchClock(member);
   watchConnection(member);
@@ -42,8 +42,8 @@ export async function startBackgroundWork(member: Member): Promise<Task> {
   return watchChain(member);
 }
 
-function watchClock({ participant, scheduler }: Member): void {
-  const watch = new ClockWatch(participant.home, participant.clock);
+function watchClock({ openHome, scheduler }: MemberContext): void {
+  const watch = new ClockWatch(openHome.home, openHome.clock);
   const notice = { about: aboutMembership, title: say`Check this computer's date` };
   scheduler.add({ name: 'clock', run: () => checkClock(watch), notice }).start();
 }

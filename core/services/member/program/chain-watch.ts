@@ -7,9 +7,9 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { Topic } from '../../../operations/shapes.ts';
 import type { ChainChanges } from '../../../sharing/chain-index.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
-import type { Participant } from '../home/participant.ts';
+import type { OpenHome } from '../home/participant.ts';
 import { fetchNewerNetwork } from '../home/participant-home.ts';
-import { type Member, ownTopics } from '../work/member.ts';
+import { type MemberContext, ownTopics } from '../work/member.ts';
 import { Notices } from './trade-notices.ts';
 import { unfinishedJobs } from './unfinished-jobs.ts';
 
@@ -25,9 +25,9 @@ const RESEND_MS = 60_000;
  * Starts the task that polls the chain, and returns it.
  * A block that does not concern the member causes no call to the chain besides that poll.
  */
-export function watchChain(member: Member): Task {
-  const { participant, agenda, scheduler, host, changed, closing } = member;
-  const { index, clock } = participant;
+export function watchChain(member: MemberContext): Task {
+  const { openHome, agenda, scheduler, host, changed, closing } = member;
+  const { index, clock } = openHome;
   const notices = new Notices((notice) => host.notify('notice', notice));
   const changedOffers = new Set<bigint>();
   const tasks = {
@@ -63,7 +63,7 @@ export function watchChain(member: Member): Task {
     setOnline(true);
     agenda.wakeOverdue(Math.max(seconds, Math.floor(clock.nowMs() / 1000)));
 
-    if (tasks.outbox.status.state !== 'waiting' || (await participant.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
+    if (tasks.outbox.status.state !== 'waiting' || (await openHome.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
     else if (Math.abs(clock.nowMs() - outboxFineMs) >= RESEND_MS) {
       outboxFineMs = clock.nowMs();
       tasks.outbox.wake();
@@ -75,7 +75,7 @@ export function watchChain(member: Member): Task {
     if (closing.aborted) return;
     const trades = changes.everything ? agenda.views().map(({ entry }) => entry.id) : [...changes.offers].map(String);
     for (const id of trades) for (const kind of ['offer', 'purchase'] as const) agenda.wake({ kind, id });
-    const topics = topicsOfChanges(changes, participant.pseudonyms);
+    const topics = topicsOfChanges(changes, openHome.pseudonyms);
     if (topics.length > 0) changed(...topics);
     if (topics === ownTopics) {
       for (const offerId of changes.offers) changedOffers.add(offerId);
@@ -86,7 +86,7 @@ export function watchChain(member: Member): Task {
     // With several authorities, a new network file is approved on the chain, so an event announces it.
     // A single authority can just sign a new file, so we ask it from time to time, which needs no call to the chain.
     if (changes.authorities) tasks.network.wake();
-    else if ((participant.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
+    else if ((openHome.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
   });
 
   // The poll does not back off, because all other tasks learn from it that the chain is back.
@@ -94,13 +94,13 @@ export function watchChain(member: Member): Task {
 }
 
 /** Adds a job for each changed trade that has none, because a payment can reach the chain after its command has ended. */
-async function adoptTrades({ participant, agenda }: Member, offers: Set<bigint>): Promise<NextRun> {
+async function adoptTrades({ openHome, agenda }: MemberContext, offers: Set<bigint>): Promise<NextRun> {
   for (const offerId of offers) {
     const id = String(offerId);
     offers.delete(offerId);
     try {
       for (const kind of ['offer', 'purchase'] as const)
-        if (agenda.view({ kind, id }) === undefined) agenda.resume(await unfinishedJobs(participant, { kind, id }));
+        if (agenda.view({ kind, id }) === undefined) agenda.resume(await unfinishedJobs(openHome, { kind, id }));
     } catch (error) {
       offers.add(offerId);
       throw error;
@@ -110,28 +110,28 @@ async function adoptTrades({ participant, agenda }: Member, offers: Set<bigint>)
 }
 
 /** Finishes the transactions that no job resumes, such as payments. Then gives a job to each trade that has none. */
-async function finishOutbox({ participant, agenda, changed, closing }: Member): Promise<NextRun> {
+async function finishOutbox({ openHome, agenda, changed, closing }: MemberContext): Promise<NextRun> {
   try {
-    await participant.outbox.finish(closing);
+    await openHome.outbox.finish(closing);
     return null;
   } finally {
     if (!closing.aborted) {
-      agenda.resume(await unfinishedJobs(participant));
+      agenda.resume(await unfinishedJobs(openHome));
       changed('outbox');
     }
   }
 }
 
-function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudonyms: Participant['pseudonyms']): readonly Topic[] {
+function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudonyms: OpenHome['pseudonyms']): readonly Topic[] {
   const has = (...names: string[]) => events.some(({ event }) => names.includes(event));
   if (everything || has('Revoked') || pseudonyms.some(({ address }) => accounts.has(address))) return ownTopics;
   return has('Published', 'Closed') ? ['requirements'] : [];
 }
 
 /** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
-async function followNetwork({ participant, host }: Member): Promise<NextRun> {
-  if (await fetchNewerNetwork(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
+async function followNetwork({ openHome, host }: MemberContext): Promise<NextRun> {
+  if (await fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
     host.notify('renewed', {});
-  else await participant.membership.reportPseudonyms();
+  else await openHome.membership.reportPseudonyms();
   return 'recheck';
 }

@@ -8,7 +8,7 @@ import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { english } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { operations } from '../../../operations/table.ts';
-import { type HomeConfig, openParticipant, withLatestNetwork } from '../home/participant-home.ts';
+import { type HomeConfig, unlockMemberHome, withLatestNetwork } from '../home/participant-home.ts';
 import { storedReport } from '../recovery/reconciliation/report.ts';
 import type { Call, MemberHost } from '../work/member.ts';
 import { type MemberProgram, openProgram, prepareForCommand } from './program.ts';
@@ -38,9 +38,9 @@ export async function withCommandProgram<Result>(
     log: warn,
     translate: english,
   };
-  const open = async () => openProgram(await withLatestNetwork(await openParticipant(config), config, onError), host);
+  const open = async () => openProgram(await withLatestNetwork(await unlockMemberHome(config), config, onError), host);
   let program: MemberProgram = await open();
-  const hasLoss = () => program.member.participant.memory.loss !== null;
+  const hasLoss = () => program.member.openHome.memory.loss !== null;
 
   /** Reconciles the home if the network was restored from a backup, and reopens the program whenever it asks for that. */
   async function reconcile(): Promise<void> {
@@ -50,8 +50,8 @@ export async function withCommandProgram<Result>(
         await program.close();
         program = await open();
       }
-      await program.member.participant.prepareFolders();
-      if (!hasLoss() && !(await storedReport(program.member.participant))?.stepsLeft.length) return;
+      await program.member.openHome.prepareFolders();
+      if (!hasLoss() && !(await storedReport(program.member.openHome))?.stepsLeft.length) return;
       await program.call('reconciliation.run', {}, { isCommand: true }).catch((error: unknown) => {
         if (!isAppError(error)) throw error;
         onError(error);

@@ -42,7 +42,7 @@ export async function nodeAdmissions(operate: Operate): Promise<NodeAdmissions> 
   };
 }
 
-interface Inviting {
+interface InviteContext {
   readonly call: Call;
   readonly node: NodeAdmissions | null;
   /** Whether new files get an admission from `node`. */
@@ -58,23 +58,23 @@ interface Inviting {
 export type InvitedCustomer = CustomerView & { readonly path: string | null; readonly isNew: boolean };
 
 /** Yields each customer once its file is written. `isReissued` says that an earlier file has become void. */
-export async function* inviteCustomers(inviting: Inviting, invitees: readonly Invitee[]) {
-  const { call, node, request, folder } = inviting;
+export async function* inviteCustomers(context: InviteContext, invitees: readonly Invitee[]) {
+  const { call, node, request, folder } = context;
   const earlier = await call('customer.list', { name: request.name });
   await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
   for (const invitee of invitees) {
     const replaced = request.again ? earlier.find(({ customer }) => nameKey(customer) === nameKey(invitee.invitee)) : undefined;
     const view = await call('customer.invite', { ...request, customer: invitee.invitee });
     await node?.withdrawIfOpen(replaced?.admissionId ?? null);
-    yield { written: await writeFile(inviting, view, invitee), isReissued: replaced !== undefined };
+    yield { written: await writeFile(context, view, invitee), isReissued: replaced !== undefined };
   }
 }
 
-async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins }: Invitee): Promise<InvitedCustomer> {
+async function writeFile(context: InviteContext, view: CustomerView, { startingCoins }: Invitee): Promise<InvitedCustomer> {
   if (view.state === 'withdrawn') return { ...view, path: null, isNew: false };
-  const { call, request, from, days } = inviting;
-  const { path, found } = await chooseFile(inviting, view);
-  const node = inviting.admits && view.state === 'invited' ? inviting.node : null;
+  const { call, request, from, days } = context;
+  const { path, found } = await chooseFile(context, view);
+  const node = context.admits && view.state === 'invited' ? context.node : null;
   const hasAdmission = found?.admission !== undefined && node?.isGood(admissionIdOf(admissionKeyOf(found.admission)));
   if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || node === null))
     return { ...view, path, isNew: false };
@@ -89,7 +89,7 @@ async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins
  * It never chooses the name of an unrelated file, even if that name differs in case.
  */
 async function chooseFile(
-  { folder, request }: Inviting,
+  { folder, request }: InviteContext,
   { customer, code }: CustomerView,
 ): Promise<{ path: string; found: FleetInvitation | null }> {
   const present = new Map((await readdir(folder)).map((name) => [name.normalize().toUpperCase(), name]));

@@ -25,63 +25,63 @@ import { requireAgreementFor } from '../selling/shares/exposure.ts';
 import type { Attendant } from '../work/agenda/agenda.ts';
 import type { Outcome } from '../work/agenda/schedule.ts';
 import type { Job } from '../work/agenda/stored-jobs.ts';
-import type { Member } from '../work/member.ts';
+import type { MemberContext } from '../work/member.ts';
 import { type Caller, type CallerWatch, watchFor } from '../work/progress.ts';
 
 const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
-export async function resumeJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
+export async function resumeJob(member: MemberContext, job: Job, caller: Attendant): Promise<Outcome> {
   try {
     return await advanceJob(member, job, caller);
   } catch (error) {
-    if (isAppError(error) && !member.agenda.view(job)?.attended && (await isObsolete(member.participant, job, error))) return done;
+    if (isAppError(error) && !member.agenda.view(job)?.attended && (await isObsolete(member.openHome, job, error))) return done;
     throw error;
   }
 }
 
 /** Whether a job that has failed can never succeed, and has no money locked. */
-async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
+async function isObsolete(openHome: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
   // A listing deletes its offers when they have ended or are withdrawn.
   // Another task may have added a job for such an offer in the meantime.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
-  const state = kind === 'purchase' ? (await loadPurchase(participant, id))?.state : undefined;
+  const state = kind === 'purchase' ? (await loadPurchase(openHome, id))?.state : undefined;
   if (state !== 'found' && state !== 'bought') return false;
   // Storage nodes serve the file and key of a paid purchase only for a limited time.
   // After that the job is useless, and the views show that the data is missing.
-  const offer = await participant.trade.offer(BigInt(id));
-  return offer?.state === 'paid' && !isServed(offer, await participant.trade.blockSeconds());
+  const offer = await openHome.trade.offer(BigInt(id));
+  return offer?.state === 'paid' && !isServed(offer, await openHome.trade.blockSeconds());
 }
 
-async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
+async function advanceJob(member: MemberContext, job: Job, caller: Attendant): Promise<Outcome> {
   const { kind, id, decided } = job;
   // A deletion skips the renewal below. It needs no valid enrolment, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
 
   await renewFirst(member, caller.signal);
   const watch = watchFor(caller, kind);
-  const { participant } = member;
-  const { documents } = participant;
+  const { openHome } = member;
+  const { documents } = openHome;
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
     // A draft from version 1 of the market has no request document. It is published only when the user asks.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
     watch.begin('prove');
-    await publishRequest(participant, id as Hex, watch);
+    await publishRequest(openHome, id as Hex, watch);
     return done;
   }
 
-  const version1 = await participant.version1;
+  const version1 = await openHome.version1;
   if (version1 !== undefined && (await version1.owns({ offerId: id })))
     return (await version1.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
 
-  const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
+  const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(openHome, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
   if (sale !== undefined && (await loadDeletion(documents, sale.datasetId)) !== undefined)
-    return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
-  if (sale !== undefined && isDraft(sale) && (await breaksShare(participant, sale))) {
-    const hasEnded = await withdrawSale(participant, sale, caller.signal);
+    return sale.state === 'ended' || (await withdrawSale(openHome, sale, caller.signal)) ? done : waits();
+  if (sale !== undefined && isDraft(sale) && (await breaksShare(openHome, sale))) {
+    const hasEnded = await withdrawSale(openHome, sale, caller.signal);
     if (sale.listed === undefined) throw offerForShare();
     return hasEnded ? done : waits();
   }
@@ -89,8 +89,8 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
   const { state } =
     kind === 'offer'
-      ? await advanceSale(participant, id, watch)
-      : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm, rule: caller.rule }, watch);
+      ? await advanceSale(openHome, id, watch)
+      : await advanceBuying(openHome, BigInt(id), { buy: decided.accept, confirm: decided.confirm, rule: caller.rule }, watch);
   return state === 'ended' || state === 'fetched' ? done : waits();
 }
 
@@ -103,37 +103,42 @@ function offerForShare(): AppError {
 }
 
 /** Runs the job that records the dataset of an offer. If that job waits for the network, the offer waits with the same error. */
-async function recordFirst({ participant, agenda }: Member, datasetId: Hex, caller: Caller): Promise<void> {
-  const isReady = async () => (await requireDataset(participant, datasetId)).state === 'ready';
+async function recordFirst({ openHome, agenda }: MemberContext, datasetId: Hex, caller: Caller): Promise<void> {
+  const isReady = async () => (await requireDataset(openHome, datasetId)).state === 'ready';
   if (await isReady()) return;
   const name = { kind: 'dataset', id: datasetId } as const;
   await agenda.attend(name, caller).finally(async () => {
     // Cancelling the offer also pauses the dataset's job.
     // If the dataset belongs to a feed, no list shows it, so the user could not resume the job. We therefore resume it here.
-    if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await requireDataset(participant, datasetId)).ofFeed)
+    if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await requireDataset(openHome, datasetId)).ofFeed)
       await agenda.add(name);
   });
   const error = agenda.view(name)?.error;
   if (error && !(await isReady())) throw error;
 }
 
-async function publishDataset(member: Member, job: Job, watch: CallerWatch, { isCommand, acceptUnsealed }: Caller): Promise<Outcome> {
-  const { participant } = member;
-  requireUpgraded(participant);
-  const table = await tableOfDataset(participant, job.id as Hex, watch);
+async function publishDataset(
+  member: MemberContext,
+  job: Job,
+  watch: CallerWatch,
+  { isCommand, acceptUnsealed }: Caller,
+): Promise<Outcome> {
+  const { openHome } = member;
+  requireUpgraded(openHome);
+  const table = await tableOfDataset(openHome, job.id as Hex, watch);
   await requireAgreementFor(member, acceptUnsealed, table);
   const { datasetId, state } = table;
   watch.begin(state);
-  const work = await advanceTable(participant, datasetId, watch);
+  const work = await advanceTable(openHome, datasetId, watch);
   const recorded = work.state === 'ready' ? { datasetId, block: work.recordedInBlock, datasetRoot: work.datasetRoot } : undefined;
 
   watch.begin('fetch-proving-keys', recorded && { recorded });
   // These files let the member prove offline later. A command downloads only the files that it needs now.
   if (!isCommand)
-    await participant.fetchProvingFiles({ signal: watch.signal, onProgress: (bytes, total) => watch.onTransfer?.(bytes, total) });
+    await openHome.fetchProvingFiles({ signal: watch.signal, onProgress: (bytes, total) => watch.onTransfer?.(bytes, total) });
   if (!job.decided.prove) return done;
   watch.begin('prove');
-  await proveReadings(participant, datasetId, watch);
+  await proveReadings(openHome, datasetId, watch);
   return done;
 }
 

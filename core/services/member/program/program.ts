@@ -18,13 +18,13 @@ import type { Task } from '../../scheduler/task.ts';
 import { backlogWarning, hasBacklog } from '../data/datasets/restore-backlog.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import { removeObsoleteDocuments } from '../home/obsolete-documents.ts';
-import type { Participant } from '../home/participant.ts';
+import type { OpenHome } from '../home/participant.ts';
 import { orStoredIndex } from '../home/stored-index.ts';
 import { needsLivePseudonym, renewFirst } from '../membership/identity/renewal.ts';
 import { Agenda } from '../work/agenda/agenda.ts';
 import { jobReporter, workId } from '../work/agenda/job-reports.ts';
 import { HealthMonitor } from '../work/health/monitor.ts';
-import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from '../work/member.ts';
+import { type Call, type Handlers, type MemberContext, type MemberHost, ownTopics } from '../work/member.ts';
 import type { Caller } from '../work/progress.ts';
 import { createThrottle } from '../work/throttle.ts';
 import { openRouter } from './router.ts';
@@ -36,7 +36,7 @@ const FRESH_MS = 2000;
 const background = once(() => import('./background.ts'));
 
 export interface MemberProgram {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly call: Call;
   /** Opens the journal of a source for reading. */
   journalOf(source: string): Promise<JournalReader>;
@@ -50,9 +50,9 @@ export interface MemberProgram {
 
 /** Builds the program on an open home. Closing the program closes the home. */
 export async function openProgram(
-  participant: Participant,
+  openHome: OpenHome,
   host: MemberHost,
-  warnings: Member['warnings'] = new Map(),
+  warnings: MemberContext['warnings'] = new Map(),
 ): Promise<MemberProgram> {
   const { log } = host;
   const changed = (...topics: Topic[]) => host.notify('changed', { topics });
@@ -60,12 +60,11 @@ export async function openProgram(
 
   // If the network was restored from a backup, reset the home's documents to the restored chain.
   // This must come first, because every feature caches its documents. If it fails, the home stays offline.
-  if (participant.memory.loss?.isPrepared)
-    await (await import('../recovery/reconciliation/step-back.ts')).stepBack(participant).catch(fault);
-  await removeObsoleteDocuments(participant.documents).catch(fault);
+  if (openHome.memory.loss?.isPrepared) await (await import('../recovery/reconciliation/step-back.ts')).stepBack(openHome).catch(fault);
+  await removeObsoleteDocuments(openHome.documents).catch(fault);
 
   const closing = new AbortController();
-  const { clock, timers } = participant.world;
+  const { clock, timers } = openHome.world;
   const scheduler = new Scheduler({
     clock,
     timers,
@@ -75,18 +74,18 @@ export async function openProgram(
     onFault: fault,
   });
   const agenda: Agenda = await Agenda.open({
-    documents: participant.documents,
+    documents: openHome.documents,
     clock,
     scheduler,
     run: async (job, caller) => (await background()).resumeJob(member, job, caller),
-    isUnderWay: async (name) => (await (await background()).unfinishedJobs(participant, name)).length > 0,
-    onChange: jobReporter(participant, host, changed),
+    isUnderWay: async (name) => (await (await background()).unfinishedJobs(openHome, name)).length > 0,
+    onChange: jobReporter(openHome, host, changed),
     onUnreadable: fault,
     onFault: fault,
   });
-  const health = new HealthMonitor({ documents: participant.documents, clock, scheduler, host, changed, onFault: fault });
+  const health = new HealthMonitor({ documents: openHome.documents, clock, scheduler, host, changed, onFault: fault });
   const throttles = { purchases: createThrottle(timers), listings: createThrottle(timers) };
-  const member: Member = { participant, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
+  const member: MemberContext = { openHome, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
 
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;
@@ -108,7 +107,7 @@ export async function openProgram(
       await router.begin();
     },
     async cancelTask(id) {
-      const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
+      const entry = agenda.views().find((view) => workId(openHome, view.entry) === id)?.entry;
       if (entry !== undefined) await agenda.pause(entry);
       else watched?.cancelTask(id);
     },
@@ -116,7 +115,7 @@ export async function openProgram(
       closing.abort();
       await watched?.close();
       await Promise.all([agenda.close(), router.close(), scheduler.close()]);
-      await participant.close();
+      await openHome.close();
     },
   };
 }
@@ -125,16 +124,22 @@ export async function openProgram(
  * Prints pending warnings and reports the member's pseudonyms, before a command makes its first call.
  * In the app, the background work does this.
  */
-export async function prepareForCommand({ participant, host }: Member): Promise<void> {
-  const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
-  if (hasCeremony && (await (await import('../membership/network/ceremony-contribution.ts')).isDroppedFromKeys(participant)))
+export async function prepareForCommand({ openHome, host }: MemberContext): Promise<void> {
+  const hasCeremony = openHome.network.markets.at(-1)?.ceremony !== undefined;
+  if (hasCeremony && (await (await import('../membership/network/ceremony-contribution.ts')).isDroppedFromKeys(openHome)))
     host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
-  if (await hasBacklog(participant.documents)) host.log(backlogWarning);
-  await participant.membership.reportPseudonyms();
+  if (await hasBacklog(openHome.documents)) host.log(backlogWarning);
+  await openHome.membership.reportPseudonyms();
 }
 
 /** These operations send a transaction. The windows reload their data afterwards, even after a failure. */
-const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
+const sendingOperations: readonly OperationName[] = [
+  'requirement.close',
+  'requirement.reclaim',
+  'offer.step',
+  'identity.withdraw',
+  'identity.enrol',
+];
 
 /** Stand-in handlers for a network that never had version 1 of the market. No command calls the other operations of version 1 there. */
 const withoutVersion1: Partial<Handlers> = {
@@ -145,24 +150,24 @@ const withoutVersion1: Partial<Handlers> = {
   },
 };
 
-async function handlersOfAllVersions(member: Member, version2: Version2Handlers): Promise<Handlers> {
+async function handlersOfAllVersions(member: MemberContext, version2: Version2Handlers): Promise<Handlers> {
   const handlers = { ...version2, ...withoutVersion1 } as Handlers;
-  const version1 = await member.participant.version1;
+  const version1 = await member.openHome.version1;
   return version1 === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, version1, handlers);
 }
 
 /** These operations take a dataset's id only as a filter. */
-const filtering: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
+const filteringOperations: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
 
 /** Downloads the dataset that a request names, if a restore from the recovery phrase has postponed its download. */
-async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
+async function fetchIfPostponed(member: MemberContext, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
   const fields = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
   const datasetId = fields.subject?.kind === 'dataset' ? fields.subject.id : fields.datasetId;
-  if (!isHex(datasetId) || filtering.includes(name) || !(await hasBacklog(member.participant.documents))) return;
+  if (!isHex(datasetId) || filteringOperations.includes(name) || !(await hasBacklog(member.openHome.documents))) return;
   await (await import('../recovery/restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
 }
 
-function createCall(member: Member, handlers: Handlers, onSent: () => void): Call {
+function createCall(member: MemberContext, handlers: Handlers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
@@ -170,15 +175,15 @@ function createCall(member: Member, handlers: Handlers, onSent: () => void): Cal
 
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
     if (operations[name].kind === 'query') {
-      const { participant } = member;
+      const { openHome } = member;
       // A window does not wait for a slow chain. A command does, and only some of its queries then accept old data.
-      if (!isCommand) return participant.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
-      return participant.index.reading(offlineQueries.includes(name) ? () => orStoredIndex(participant, handle) : handle);
+      if (!isCommand) return openHome.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
+      return openHome.index.reading(offlineQueries.includes(name) ? () => orStoredIndex(openHome, handle) : handle);
     }
     try {
       return await handle();
     } finally {
-      if (sending.includes(name)) {
+      if (sendingOperations.includes(name)) {
         member.changed(...ownTopics);
         onSent();
       }

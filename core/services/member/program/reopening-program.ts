@@ -7,10 +7,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { ParticipantConfig } from '../home/participant.ts';
-import { fetchNewerNetwork, type HomeConfig, openParticipant } from '../home/participant-home.ts';
+import type { OpenHomeConfig } from '../home/participant.ts';
+import { fetchNewerNetwork, type HomeConfig, unlockMemberHome } from '../home/participant-home.ts';
 import { type RestoreOptions, type RestoreReport, restoreHome } from '../recovery/restore/restore.ts';
-import type { Member, MemberHost } from '../work/member.ts';
+import type { MemberContext, MemberHost } from '../work/member.ts';
 import { type MemberProgram, openProgram } from './program.ts';
 import { runEnded } from './run/messages.ts';
 
@@ -23,16 +23,16 @@ export interface Restored {
 }
 
 /** Fetches a home's pseudonyms, datasets and trades from the network. */
-export async function restored(config: ParticipantConfig, options: RestoreOptions = {}): Promise<Restored> {
-  const { participant, report } = await restoreHome(config, options);
-  await participant.close();
-  return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
+export async function restored(config: OpenHomeConfig, options: RestoreOptions = {}): Promise<Restored> {
+  const { openHome, report } = await restoreHome(config, options);
+  await openHome.close();
+  return { report, hasPseudonyms: openHome.pseudonyms.length > 0 };
 }
 
 export class ReopeningProgram {
   readonly #config: HomeConfig;
   readonly #host: MemberHost;
-  readonly #warnings: Member['warnings'];
+  readonly #warnings: MemberContext['warnings'];
   readonly #onFailure: (error: unknown) => void;
   /** Every call starts through this queue, so no call can start while a reopening occupies it. */
   readonly #gate = createQueue();
@@ -42,7 +42,7 @@ export class ReopeningProgram {
   #isStopping = false;
 
   /** `onFailure` gets the error if the program cannot be opened. */
-  constructor(config: HomeConfig, host: MemberHost, warnings: Member['warnings'], onFailure: (error: unknown) => void) {
+  constructor(config: HomeConfig, host: MemberHost, warnings: MemberContext['warnings'], onFailure: (error: unknown) => void) {
     this.#config = config;
     this.#host = { ...host, keptSources: this.#sources };
     this.#warnings = warnings;
@@ -65,7 +65,7 @@ export class ReopeningProgram {
 
   /** Looks for a newer network file now, and reopens the program if there is one. */
   async renew(onUnusable: (error: AppError) => void): Promise<void> {
-    const hasNewer = ({ member }: MemberProgram) => fetchNewerNetwork(member.participant, onUnusable);
+    const hasNewer = ({ member }: MemberProgram) => fetchNewerNetwork(member.openHome, onUnusable);
     const old = await this.use(async (program) => ((await hasNewer(program)) ? program : undefined));
     if (old !== undefined) await this.open(old);
   }
@@ -86,7 +86,7 @@ export class ReopeningProgram {
     await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
     // Some steps cannot be cancelled while they wait for a transaction, so we close the connection to the chain to make them fail.
     // The signed transaction stays stored in the outbox.
-    this.#program?.member.participant.index.provider.destroy();
+    this.#program?.member.openHome.index.provider.destroy();
     await this.#close();
   }
 
@@ -94,7 +94,7 @@ export class ReopeningProgram {
     await this.#calls.idle();
     // A job may be waiting for a transaction at chain nodes that the new network file has replaced, so we cut the connection after a
     // timeout.
-    const index = this.#program?.member.participant.index;
+    const index = this.#program?.member.openHome.index;
     const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);
     await this.#close().finally(() => clearTimeout(cutOff));
     try {
@@ -109,7 +109,7 @@ export class ReopeningProgram {
       if (event === 'renewed') this.open(program).catch(this.#onFailure);
       this.#host.notify(event, value);
     };
-    const program = await openProgram(await openParticipant(this.#config), { ...this.#host, notify }, this.#warnings);
+    const program = await openProgram(await unlockMemberHome(this.#config), { ...this.#host, notify }, this.#warnings);
     this.#program = program;
     await program.begin();
   }

@@ -9,7 +9,7 @@ import { type OperationName, operations } from '../../../operations/table.ts';
 import type { Fleets } from '../buying/fleets/fleets.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import type { Feature, OnFault } from '../work/feature.ts';
-import type { Handlers, Member } from '../work/member.ts';
+import type { Handlers, MemberContext } from '../work/member.ts';
 
 type Running = Pick<Feature<never>, 'begin' | 'close'>;
 
@@ -19,7 +19,7 @@ const matching = ['requirement.open', 'requirement.matches', 'requirement.wanted
 const offering = ['offer.dryRun', 'offer.contents', 'offer.make', 'offer.continue'] as const;
 const previews = ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'] as const;
 
-export function openRouter(member: Member, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
+export function openRouter(member: MemberContext, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
   const features: (() => Promise<Running>)[] = [];
   const opened: Promise<Running>[] = [];
 

@@ -15,7 +15,7 @@ import { loadPublishedRequest, timeNow } from '../market/requests/views.ts';
 import { roleNames } from '../membership/identity/roles.ts';
 import { privateLabel } from '../membership/names/private-names.ts';
 import { bestMatch } from '../selling/offers/open-requests.ts';
-import { isOwn, type Member, type Notice } from '../work/member.ts';
+import { isOwn, type MemberContext, type Notice } from '../work/member.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const noticeTexts: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
@@ -56,23 +56,23 @@ const freeTexts: typeof noticeTexts = {
  * Returns the order in a request, or null if there is none. An order is a request to buy one specific listing.
  * Its parser is loaded only if the request's description may hold one.
  */
-async function orderOf({ participant }: Member, requestId: Hex): Promise<Order | null> {
-  const words = await participant.trade.requestWords(requestId);
-  return words.includes('"for"') ? (await import('../../../sharing/listings/order.ts')).orderIn(words) : null;
+async function orderOf({ openHome }: MemberContext, requestId: Hex): Promise<Order | null> {
+  const description = await openHome.trade.requestDescription(requestId);
+  return description.includes('"for"') ? (await import('../../../sharing/listings/order.ts')).orderIn(description) : null;
 }
 
 /**
  * Whether an offer's change needs no notification here. Orders and subscriptions notify their buyer themselves.
  * Their owner is notified only of a failure, or of the payment for a listed dataset.
  */
-async function isQuiet(member: Member, { requestId, owner, state }: TradeOffer): Promise<boolean> {
+async function isQuiet(member: MemberContext, { requestId, owner, state }: TradeOffer): Promise<boolean> {
   const order = await orderOf(member, requestId);
   if (order === null) return false;
   const isNews = state === 'at-fault' || state === 'no-verdict' || (state === 'paid' && order.subscription === undefined);
   return !isOwn(member, owner) || !isNews;
 }
 
-const version1Trades = async ({ participant }: Member) => (await (await participant.version1)?.views.trades()) ?? [];
+const version1Trades = async ({ openHome }: MemberContext) => (await (await openHome.version1)?.views.trades()) ?? [];
 
 /** Finds the notices in the events of new blocks. */
 export class Notices {
@@ -87,8 +87,8 @@ export class Notices {
   }
 
   /** Sends notices for the changes since the last poll. The first poll sends none, because its events may be months old. */
-  poll(member: Member): Promise<void> {
-    const { index } = member.participant;
+  poll(member: MemberContext): Promise<void> {
+    const { index } = member.openHome;
     const changes = this.#changes?.splice(0);
     if (changes === undefined) {
       this.#changes = [];
@@ -99,22 +99,22 @@ export class Notices {
     return index.reading(read, { orOld: true, freshMs: Number.POSITIVE_INFINITY });
   }
 
-  async #begin(member: Member): Promise<void> {
+  async #begin(member: MemberContext): Promise<void> {
     for (const { side, offerId, chainState } of await version1Trades(member)) this.#states.set(`${side} ${offerId}`, chainState);
-    await removeCopies(member.participant, member.closing);
+    await removeCopies(member.openHome, member.closing);
   }
 
-  async #inspect(member: Member, changes: readonly ChainChanges[]): Promise<void> {
-    const { pseudonyms, applied } = member.participant;
+  async #inspect(member: MemberContext, changes: readonly ChainChanges[]): Promise<void> {
+    const { pseudonyms, applied } = member.openHome;
     const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
     if (own.some(({ contract }) => contract === 'sharingMarket'))
       for (const { side, offerId, chainState } of await version1Trades(member)) this.#noteState(side, offerId, chainState);
 
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
-      const offer = await pricedOffer(member.participant, BigInt(offerId));
+      const offer = await pricedOffer(member.openHome, BigInt(offerId));
       if (offer === null || (await isQuiet(member, offer))) continue;
       const texts = isFree(offer.price) ? freeTexts : noticeTexts;
-      const labelOf = (address: Hex) => privateLabel(member.participant, address);
+      const labelOf = (address: Hex) => privateLabel(member.openHome, address);
       if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts, await labelOf(offer.buyer));
       else if (isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state, texts, await labelOf(offer.owner));
     }
@@ -132,10 +132,10 @@ export class Notices {
     this.#notify({ about: { kind: 'offer', id: offerId, side }, title: other === null ? title : listed([title, other], ': '), body });
   }
 
-  async #noteRequest(member: Member, requestId: Hex): Promise<void> {
+  async #noteRequest(member: MemberContext, requestId: Hex): Promise<void> {
     if (await orderOf(member, requestId)) return;
     const known = await loadPublishedRequest(member, requestId);
-    if (known === undefined || isEarlierMarket(member.participant.network, known.request.market)) return;
+    if (known === undefined || isEarlierMarket(member.openHome.network, known.request.market)) return;
     const match = isPast(known.request.deadline, await timeNow(member)) ? null : await bestMatch(member, known);
     if (match === null) return;
     this.#notify({

@@ -8,7 +8,7 @@ import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { unfinishedDeletions } from '../data/datasets/deletion-records.ts';
-import type { Participant } from '../home/participant.ts';
+import type { OpenHome } from '../home/participant.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import type { JobName } from '../work/agenda/stored-jobs.ts';
 
@@ -36,16 +36,15 @@ const tradeKinds: readonly TradeKind[] = [
 ];
 
 /** Returns the jobs that must still be finished. If `only` is given, checks just that job. */
-export async function unfinishedJobs(participant: Participant, only?: JobName): Promise<JobName[]> {
+export async function unfinishedJobs(openHome: OpenHome, only?: JobName): Promise<JobName[]> {
   const hasKind = ({ kind }: Pick<JobName, 'kind'>) => only === undefined || only.kind === kind;
-  const found: JobName[] = [...((await (await participant.version1)?.underWay()) ?? [])];
+  const found: JobName[] = [...((await (await openHome.version1)?.underWay()) ?? [])];
   for (const { kind, family, locked, unsure } of tradeKinds.filter(hasKind))
-    for (const { offerId, state } of await tradesIn(participant, family, only)) {
-      if (locked.includes(state) || (state === unsure.state && unsure.onChain.includes(await stateOnChain(participant, offerId))))
+    for (const { offerId, state } of await tradesIn(openHome, family, only)) {
+      if (locked.includes(state) || (state === unsure.state && unsure.onChain.includes(await stateOnChain(openHome, offerId))))
         found.push({ kind, id: offerId });
     }
-  if (hasKind({ kind: 'deletion' }))
-    for (const id of await unfinishedDeletions(participant.documents)) found.push({ kind: 'deletion', id });
+  if (hasKind({ kind: 'deletion' })) for (const id of await unfinishedDeletions(openHome.documents)) found.push({ kind: 'deletion', id });
   return found.filter((job) => hasKind(job) && job.id === (only?.id ?? job.id));
 }
 

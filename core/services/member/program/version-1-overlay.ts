@@ -27,13 +27,13 @@ import { listOffers } from '../history/trades/offer-list.ts';
 import { unknownOffer } from '../history/trades/offer-views.ts';
 import { listEarnings, listPayments } from '../history/trades/payments.ts';
 import { requireOwnerName } from '../membership/names/demands.ts';
-import { blockingErrorOf, type Handlers, type Member } from '../work/member.ts';
+import { blockingErrorOf, type Handlers, type MemberContext } from '../work/member.ts';
 import { watchFor } from '../work/progress.ts';
 
 export type Version2Handlers = Omit<Handlers, keyof typeof version1Operations | 'requirement.reclaim'>;
 type Handler = (request: never, context: CallContext) => unknown;
 
-export function withVersion1(member: Member, version1: Version1, version2: Handlers): Handlers {
+export function withVersion1(member: MemberContext, version1: Version1, version2: Handlers): Handlers {
   const own = ownHandlers(member, version1);
   const handlers: [string, Handler][] = Object.entries({ ...own, ...changedHandlers(member, version1, own, version2) });
   const byOwner = handlers.map(([name, handler]) => [
@@ -52,7 +52,7 @@ export function withVersion1(member: Member, version1: Version1, version2: Handl
 type OwnHandlers = Pick<Handlers, keyof Version1['handlers']>;
 
 /** Adapts the handlers of version 1, so they can run background jobs and report progress. */
-function ownHandlers(member: Member, version1: Version1): OwnHandlers {
+function ownHandlers(member: MemberContext, version1: Version1): OwnHandlers {
   const callOf = (context: CallContext): Parameters<Version1['handlers']['offer.step']>[1] => ({
     attend: (job, decided) => member.agenda.attend(job, context, decided),
     watch: (step) => watchFor(context, step),
@@ -73,8 +73,8 @@ function refuseEvidence(): never {
 }
 
 /** Returns the handlers that need both versions for a trade of version 1. */
-function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
-  const { participant } = member;
+function changedHandlers(member: MemberContext, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
+  const { openHome } = member;
   const discard: OwnHandlers['requirement.discard'] = async (request, context) => {
     await own['requirement.discard'](request, context);
     member.changed('requirements');
@@ -93,7 +93,7 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
       if (request.ownerName !== undefined) {
         const trade = await version1.views.trade(request.offerId);
         if (trade === undefined) throw unknownOffer(request.offerId);
-        await requireOwnerName(participant, trade.owner as Hex, request);
+        await requireOwnerName(openHome, trade.owner as Hex, request);
       }
       return own['purchase.accept'](request, context);
     },
@@ -102,16 +102,16 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
     'requirement.discard': discard,
     // A draft of version 1 is published as a request of version 2.
     'requirement.continue': async (request, context) => {
-      requireUpgraded(participant);
+      requireUpgraded(openHome);
       const draft = await version1.views.request(request.requestId as Hex);
       assert(draft !== undefined, 'version 1 knows its own requests');
       const { state, words, terms, publisher } = draft;
-      const pseudonym = participant.pseudonyms.find(({ address }) => address === publisher);
+      const pseudonym = openHome.pseudonyms.find(({ address }) => address === publisher);
       if (state === 'open' || state === 'closed' || words === null || pseudonym === undefined) return draft;
 
       const { price, deadline } = terms;
       const { requestId } = await saveRequestDraft(
-        participant,
+        openHome,
         words,
         { price, deadline, exclusiveUntil: 0, everyReading: true },
         pseudonym.index,
@@ -123,7 +123,7 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
 }
 
 /** A link can name a request or an offer of which the home has no record, so these handlers try both versions. */
-function lookups(member: Member, version1: Version1, version2: Version2Handlers): Partial<Handlers> {
+function lookups(member: MemberContext, version1: Version1, version2: Version2Handlers): Partial<Handlers> {
   const inVersion2 = async <View>(request: Parameters<Version1['owns']>[0], unknownCode: ErrorCode, find: () => View | Promise<View>) => {
     if (await version1.owns(request)) return undefined;
     try {
@@ -154,7 +154,7 @@ function lookups(member: Member, version1: Version1, version2: Version2Handlers)
 }
 
 /** The lists of version 2, with the entries of version 1. */
-function mergedLists(member: Member, { views }: Version1, version2: Version2Handlers): Partial<Handlers> {
+function mergedLists(member: MemberContext, { views }: Version1, version2: Version2Handlers): Partial<Handlers> {
   const trades = async () => (await views.trades()).map((view) => withBlockingError(member, view));
   return {
     'requirement.mine': async (request, context) => {
@@ -180,6 +180,6 @@ function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly Requirem
   };
 }
 
-function withBlockingError(member: Member, view: OfferView): OfferView {
+function withBlockingError(member: MemberContext, view: OfferView): OfferView {
   return { ...view, obstacle: blockingErrorOf(member, { kind: view.side === 'owner' ? 'offer' : 'purchase', id: view.offerId }) };
 }

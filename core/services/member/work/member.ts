@@ -1,5 +1,5 @@
 /**
- * The core types of a member's program, the software that an owner or buyer runs. `Member` is the shared state that every feature receives:
+ * The core types of a member's program, the software that an owner or buyer runs. `MemberContext` is the shared state that every feature receives:
  * the open home, the job queue (the agenda) and the scheduler. `MemberHost` is the app or command in which the program runs, and which
  * receives its events. `Handlers` are the functions that implement its operations.
  */
@@ -15,7 +15,7 @@ import { type CallContext, viewOfError } from '../../hosting/link.ts';
 import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Notice } from '../../scheduler/task.ts';
-import type { Participant } from '../home/participant.ts';
+import type { OpenHome } from '../home/participant.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { HealthMonitor } from './health/monitor.ts';
@@ -96,9 +96,9 @@ export type Handlers<Subject extends string = string> = {
 };
 
 /** An open home, with its agenda and its caches. */
-export interface Member {
+export interface MemberContext {
   readonly host: MemberHost;
-  readonly participant: Participant;
+  readonly openHome: OpenHome;
   readonly agenda: Agenda;
   readonly scheduler: Scheduler;
   /** Limit how many purchases, and how many downloads of listings, the background work runs at a time. */
@@ -113,20 +113,20 @@ export interface Member {
 }
 
 /** Whether an address is one of this profile's pseudonyms. */
-export function isOwn({ participant }: Member, address: Hex): boolean {
-  return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
+export function isOwn({ openHome }: MemberContext, address: Hex): boolean {
+  return openHome.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
 /** Returns the error that blocks a job of the agenda, or null. */
-export function blockingErrorOf({ agenda }: Member, name: JobName): ErrorView | null {
+export function blockingErrorOf({ agenda }: MemberContext, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
 }
 
 /** Whether a job waits for the network. It stays queued during its retries, until the network works again. */
-export function isQueued({ agenda, participant }: Member, name: JobName): boolean {
+export function isQueued({ agenda, openHome }: MemberContext, name: JobName): boolean {
   const job = agenda.view(name);
-  if (job?.state === 'running') return isTransient(job.error) && participant.connection.view().state !== 'working';
+  if (job?.state === 'running') return isTransient(job.error) && openHome.connection.view().state !== 'working';
   return job?.state === 'waiting-for-network';
 }
 

@@ -8,7 +8,7 @@ import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { type FrontOptions, startFront } from '../../../adapters/http/server/front.ts';
 import { assert } from '../../../base/assert.ts';
 import { jsonIn, textIn } from '../../company/files.ts';
-import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../../company/node-place.ts';
+import { frontListenOf, hostnameOf, LOOPBACK, type NodeEndpoint } from '../../company/node-place.ts';
 import { type Reached, storeReached } from '../../health/outside-reach.ts';
 import { certificatesIn } from '../../node/certificates.ts';
 import { frontFile, frontSchema } from '../../node/role-files.ts';
@@ -75,23 +75,23 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
   const stop = () => stopAll(fronts).finally(() => store.close());
   try {
     const sealed = await certificatesIn(homeDocuments(store));
-    const certificateOf = (place: NodePlace): FrontOptions['certificates'] => {
-      const host = hostnameOf(place);
+    const certificateOf = (endpoint: NodeEndpoint): FrontOptions['certificates'] => {
+      const host = hostnameOf(endpoint);
       // The certificate files of a former host may be gone.
-      const hasFiles = place.tls !== undefined && (place === places[0] || existsSync(place.tls.certificate));
-      const tls = hasFiles ? place.tls : sealed.find((entry) => entry.host === host)?.pair;
+      const hasFiles = endpoint.tls !== undefined && (endpoint === places[0] || existsSync(endpoint.tls.certificate));
+      const tls = hasFiles ? endpoint.tls : sealed.find((entry) => entry.host === host)?.pair;
       return tls === undefined ? [] : [{ host, tls }];
     };
-    const serve = async (sharing: readonly NodePlace[]) => {
-      const place = sharing[0] as NodePlace;
-      const certificates = speaksTls(place) ? sharing.flatMap(certificateOf) : [];
-      const { reverseProxy } = place;
-      const { host, port } = frontListenOf(place);
+    const serve = async (sharing: readonly NodeEndpoint[]) => {
+      const endpoint = sharing[0] as NodeEndpoint;
+      const certificates = speaksTls(endpoint) ? sharing.flatMap(certificateOf) : [];
+      const { reverseProxy } = endpoint;
+      const { host, port } = frontListenOf(endpoint);
       const fd = port === portFromSystemd() ? SYSTEMD_FD : undefined;
       fronts.push(await startFront({ ...common, host, port, fd, certificates, reverseProxy, onOutsideRequest }));
     };
     if (localPort !== undefined) fronts.push(await startFront({ ...common, host: LOOPBACK, port: localPort, certificates: [] }));
-    const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
+    const [current = [], ...former] = Map.groupBy(places, (endpoint) => frontListenOf(endpoint).port).values();
     await serve(current);
     for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));
   } catch (error) {
@@ -102,7 +102,7 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
   return { stop };
 }
 
-function speaksTls(place: NodePlace): boolean {
-  const isBehindLocalProxy = place.reverseProxy !== undefined && frontListenOf(place).host === LOOPBACK;
-  return place.host !== undefined && !isBehindLocalProxy;
+function speaksTls(endpoint: NodeEndpoint): boolean {
+  const isBehindLocalProxy = endpoint.reverseProxy !== undefined && frontListenOf(endpoint).host === LOOPBACK;
+  return endpoint.host !== undefined && !isBehindLocalProxy;
 }

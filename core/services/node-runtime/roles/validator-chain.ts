@@ -18,7 +18,7 @@ import type { Duties } from '../../company/duties.ts';
 import { putJson } from '../../company/files.ts';
 import type { Chain } from '../../validator/creation.ts';
 import { saveSeeds, seedsDocument } from '../../validator/seeds.ts';
-import { beginVotesAnew } from '../../validator/state.ts';
+import { resetVoteLog } from '../../validator/state.ts';
 
 interface ChainSource {
   readonly hash: string | null;
@@ -57,7 +57,7 @@ export async function prepareValidator(store: HomeStore, { genesis, seeds }: Cha
     // It may be approved again later, so the new vote log is marked as incomplete.
     for (const name of ['ledger', 'ledger-next', 'ledger-copy', voteLogName])
       await rm(join(folder, name), { recursive: true, force: true });
-    await beginVotesAnew(documents, folder, systemRandom);
+    await resetVoteLog(documents, folder, systemRandom);
   }
   await (seeds === undefined ? documents.remove(seedsDocument) : saveSeeds(documents, seeds));
   await putJson(join(folder, 'genesis.json'), genesis);

@@ -6,7 +6,7 @@
 
 import { Wallet } from 'ethers';
 import { z } from 'zod';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
@@ -104,7 +104,7 @@ export async function completeChange(home: string, lock: DocumentLock, signal?: 
   });
 }
 
-interface Operating {
+interface OperatorSession {
   readonly home: string;
   readonly operator: HomeStore;
   readonly network: Network;
@@ -112,10 +112,10 @@ interface Operating {
   readonly signal: AbortSignal | undefined;
 }
 
-async function applyChange(operating: Operating, change: AuthoritiesChange): Promise<ChangedAuthorities> {
-  const { home, operator, provider, signal } = operating;
-  const { contract } = authoritiesOf(operating.network);
-  const state = await createAuthoritiesReader(provider, contract, operating.network.chain.confirmations).state();
+async function applyChange(session: OperatorSession, change: AuthoritiesChange): Promise<ChangedAuthorities> {
+  const { home, operator, provider, signal } = session;
+  const { contract } = authoritiesOf(session.network);
+  const state = await createAuthoritiesReader(provider, contract, session.network.chain.confirmations).state();
   // The operator's authority may complete a pending change at any moment, so the network file that was read earlier can be out of date.
   // Fetch the file again, to get one that is at least as new as `state`.
   const known = await renewedNetwork(home);
@@ -127,7 +127,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   for (const name of removed)
     if (!members.some((member) => member.name === name) && !last?.removed.includes(name))
       throw changeInvalid(say`No authority has the name "${name}".`);
-  const next = await wantedList(operating, members, change);
+  const next = await wantedList(session, members, change);
   const number = state.changes + 1;
   const renews = change.renew === true && last?.renewal !== state.changes;
   const isNew = renews || next.length !== members.length || !next.every((card) => hasCard(members, card));
@@ -154,7 +154,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
 
 /** Returns the list of authorities as it will be after the change. Fetches each joining authority's card (name, URL and keys). */
 export async function wantedList(
-  { home, signal }: Pick<Operating, 'home' | 'signal'>,
+  { home, signal }: Pick<OperatorSession, 'home' | 'signal'>,
   members: readonly AuthorityCard[],
   change: AuthoritiesChange,
 ): Promise<AuthorityCard[]> {
@@ -178,7 +178,7 @@ export async function wantedList(
  * Sends coins to each authority that has none, if the operator still controls the treasury.
  * Returns the authorities that still have no coins.
  */
-const fundAuthorities = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<AuthorityCard[]> => {
+const fundAuthorities = withChainErrors(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<AuthorityCard[]> => {
   const { contract, members } = authoritiesOf(network);
   const wallet = new Wallet(treasuryKey, provider);
   const unfunded = [];

@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
@@ -63,7 +63,7 @@ function explainWaiting(error: unknown): never {
   throw new AppError(error.code, { what: error.sentences.what, consequence, remedy }, { data: error.data });
 }
 
-const moveToNewContracts = asking(async (home: string, operator: HomeStore, split: PkgSplit, signal: AbortSignal | undefined) => {
+const moveToNewContracts = withChainErrors(async (home: string, operator: HomeStore, split: PkgSplit, signal: AbortSignal | undefined) => {
   const known = await renewedNetwork(home);
   requireUpgraded(known);
   let { network } = known;

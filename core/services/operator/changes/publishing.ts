@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
@@ -115,7 +115,7 @@ async function buildFile({ known, build }: Publication, networkKey: Uint8Array):
 }
 
 async function requireFees(provider: ChainProvider, account: Hex): Promise<void> {
-  if ((await asking(() => provider.getBalance(account))()) >= fundedWeiMin) return;
+  if ((await withChainErrors(() => provider.getBalance(account))()) >= fundedWeiMin) return;
   throw new AppError(
     'CHAIN_INSUFFICIENT_FUNDS',
     {

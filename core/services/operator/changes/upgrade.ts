@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
@@ -77,7 +77,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
     const { treasuryKey, networkKey } = await openOperatorKeys(operator);
     const { contracts, pkg } = network;
     return withProvider(home, network, async (provider) => {
-      if ((await asking(() => provider.getBalance(pkg.enrolmentAddress))()) < JUDGE_WEI)
+      if ((await withChainErrors(() => provider.getBalance(pkg.enrolmentAddress))()) < JUDGE_WEI)
         await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);
       const deployed = await deployNextMarket(
         {
@@ -137,13 +137,13 @@ async function proxiesOf(home: string, lock: DocumentLock, network: Network): Pr
 
 /** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks the proxy over HTTP instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
-  const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
+  const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(ignoreHomeInUse) : undefined;
   if (store !== undefined) return (await closing(store, () => listedProxyKeys(homeDocuments(store)))).account;
   return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
 }
 
 /** Ignores the error `HOME_IN_USE`, which means that a running service has locked the home. Rethrows all other errors. */
-function inUse(error: unknown): undefined {
+function ignoreHomeInUse(error: unknown): undefined {
   if (!isAppError(error, 'HOME_IN_USE')) throw error;
 }
 

@@ -41,7 +41,7 @@ import { addressOf } from '../../authority/home.ts';
 import { openOperatorKeys } from '../../company/operator-keys.ts';
 import { type NetworkSite, networkCircuits } from '../../founding/deployment.ts';
 import { randomChainId, TREASURY_WEI } from '../../founding/new-chain.ts';
-import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
+import { type ListenSettings, readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
 import { type Running, startOpened } from '../../launch/service-home.ts';
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
@@ -143,7 +143,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   const made = await restoreNetworkFile(plan, folders);
   if (made !== null) return made;
   const ports = await checkedPorts(plan);
-  enter(plan, 'keys');
+  enterStage(plan, 'keys');
   const founders = plan.founding && (await gatherFounders(plan, plan.founding, ports.pkg));
   await writing(plan.home, () => mkdir(plan.home, { recursive: true, mode: 0o700 }));
 
@@ -162,10 +162,10 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     const colocated = plan.sharedPeers ? site.validators.map(({ folder }) => folder) : [];
     const file = await withServices([...site.validators, ...(founders ? [site.pkg] : [])], { ...site, colocated }, async () => {
       if (plan.externalChain) await fundFromUnlockedAccount(site.provider, addressOfPrivateKey(fromHex(site.keys.treasuryKey)));
-      enter(plan, 'contracts');
-      return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(placeAt(plan, ports.pkg)));
+      enterStage(plan, 'contracts');
+      return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(listenSettingsAt(plan, ports.pkg)));
     });
-    enter(plan, 'file');
+    enterStage(plan, 'file');
     await describeServices(plan, site, file);
     await writeFileAtomically(folders.networkFile, utf8(file));
     plan.onStep?.(say`signed network file`);
@@ -175,7 +175,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   }
 }
 
-function enter({ onStage }: NetworkPlan, stage: CreationStage): void {
+function enterStage({ onStage }: NetworkPlan, stage: CreationStage): void {
   onStage?.(stage, stageBegins[stage]);
 }
 
@@ -209,14 +209,14 @@ async function prepareSite(
   const proxyHomes = await mapConcurrently(folders.proxies, 1, (folder) => open(folder));
   const proxies = await mapConcurrently(proxyHomes.entries(), 1, async ([position, home]) => {
     const listed = await listedProxyKeys(homeDocuments(home));
-    return { index: position + 1, url: addressFor(placeAt(plan, ports.proxies[position] as number)), ...listed };
+    return { index: position + 1, url: addressFor(listenSettingsAt(plan, ports.proxies[position] as number)), ...listed };
   });
   onStep(say`keys and public parameters`);
 
   await makeMissingCircuits(marketCircuits, onProvingKeys, plan.signal);
-  enter(plan, 'circuits');
+  enterStage(plan, 'circuits');
   const circuits = await networkCircuits(folders.artifacts, onStep);
-  enter(plan, 'chain');
+  enterStage(plan, 'chain');
   // Validators that always run in one process share one key, so a start hashes the passphrase only once for them.
   let first: HomeStore | undefined;
   const openValidator = async (folder: string) => {
@@ -252,7 +252,7 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
   const { network } = readNetworkFile(file);
   const { proxies } = firstProxies(network);
   const folders = networkFolders(plan.home, { proxies: proxies.length, groups: [] });
-  const listenAt = (url: string) => placeAt(plan, Number(new URL(url).port) || (plan.reach ? 443 : 80));
+  const listenAt = (url: string) => listenSettingsAt(plan, Number(new URL(url).port) || (plan.reach ? 443 : 80));
   for (const [position, { url }] of proxies.entries()) {
     const folder = folders.proxies[position] as string;
     await writeServiceDescription(folder, { version: 1, service: 'proxy', listen: listenAt(url), artifactsFolder: '../artifacts' });
@@ -295,9 +295,9 @@ function checkPlan(plan: NetworkPlan): void {
     throw planInvalid(say`The threshold must be between 1 and the number of storage nodes.`);
   if (plan.proxies < 2 * plan.threshold - 1)
     throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${2 * plan.threshold - 1} storage nodes.`);
-  if (plan.firstPort !== 0 && !(plan.firstPort + portsOf(plan) - 1 <= PORT_MAX))
+  if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
     throw planInvalid(
-      say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports, and no port can be above ${PORT_MAX}.`,
+      say`The validators, the PKG and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,
     );
   if (!plan.externalChain) {
     const few = plan.groups.length < groupsMin || plan.groups.some((members) => !(members >= groupMembersMin));
@@ -319,7 +319,7 @@ function checkPlan(plan: NetworkPlan): void {
 const PROXIES_BEFORE_VALIDATORS = 3;
 
 /** Returns the number of ports that a network needs. */
-function portsOf({ proxies, groups, externalChain }: NetworkPlan): number {
+function countPorts({ proxies, groups, externalChain }: NetworkPlan): number {
   return 1 + proxies + (externalChain ? 0 : 2 * groups.reduce((total, members) => total + members, 0));
 }
 
@@ -332,13 +332,13 @@ interface Ports {
 async function checkedPorts(plan: NetworkPlan): Promise<Ports> {
   const ports = await choosePorts(plan);
   requireSameGenesis(plan, await storedGenesis(plan.home), ports.validators);
-  if (plan.firstPort !== 0) await requireFreePorts(placeAt(plan, 0).host, plan.firstPort, portsOf(plan));
+  if (plan.firstPort !== 0) await requireFreePorts(listenSettingsAt(plan, 0).host, plan.firstPort, countPorts(plan));
   if (plan.reach !== undefined) await requireReachable(certifiedHost(plan), ports.pkg, plan.reach.tls);
   return ports;
 }
 
 async function choosePorts(plan: NetworkPlan): Promise<Ports> {
-  const wanted = portsOf(plan);
+  const wanted = countPorts(plan);
   const taken = plan.sharedPeers ? [plan.sharedPeers.port, ...plan.sharedPeers.otherPorts] : [];
   const anyFree = async () => (await freePorts(wanted + taken.length)).filter((port) => !taken.includes(port)).slice(0, wanted);
   const ports = plan.firstPort === 0 ? await anyFree() : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
@@ -372,7 +372,7 @@ function certifiedHost(plan: NetworkPlan): string {
 }
 
 /** Returns a service's listen address and public address. */
-function placeAt({ reach }: NetworkPlan, port: number): ServicePlace {
+function listenSettingsAt({ reach }: NetworkPlan, port: number): ListenSettings {
   if (reach === undefined) return { host: '127.0.0.1', port };
   return { host: ALL_ADDRESSES, port, publicHosts: [new URL(`https://${urlHost(reach.host)}:${port}`).host], tls: reach.tls ?? 'sealed' };
 }
@@ -390,7 +390,7 @@ async function prepareChain(
     (await makeValidatorHomes({
       file: join(plan.home, 'genesis.json'),
       homes: validators,
-      places: ports.map(({ rpc, peers }) => ({ rpc: placeAt(plan, rpc), peers })),
+      places: ports.map(({ rpc, peers }) => ({ rpc: listenSettingsAt(plan, rpc), peers })),
       host: peerHostOf(plan),
       chainId: plan.chainId,
       alloc: { [treasury]: TREASURY_WEI },

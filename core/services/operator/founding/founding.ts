@@ -8,7 +8,7 @@
 
 import { z } from 'zod';
 import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
@@ -117,7 +117,7 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
     next,
   });
   const known = (await documents.load(draftDocument))?.proposal;
-  if (known !== undefined && (await asking(() => provider.getCode(known.contract))()) !== '0x') {
+  if (known !== undefined && (await withChainErrors(() => provider.getCode(known.contract))()) !== '0x') {
     if (termsId(termsOf(known)) === termsId(termsOf(proposed(known.contract, known.network.firstBlock)))) return known;
     if ((await stateOf(site, known)).networkFile !== null)
       throw planInvalid(say`The founders have already signed the network in ${home}, so its settings cannot change.`);

@@ -12,9 +12,9 @@ import { createNetwork, type NetworkPlan, ownChainId } from './creation.ts';
 /** If the proving keys must be created before the network, their creation fills this fraction of the progress bar. */
 const provingKeysPart = 0.7;
 
-type Order = OperatorRequest<'ownNetwork.init'> & Pick<NetworkPlan, 'home' | 'lock' | 'sharedPeers'>;
+type InitOptions = OperatorRequest<'ownNetwork.init'> & Pick<NetworkPlan, 'home' | 'lock' | 'sharedPeers'>;
 
-export async function initNetwork(order: Order, log: (line: string) => void, { signal, onProgress, isCommand }: CallContext) {
+export async function initNetwork(order: InitOptions, log: (line: string) => void, { signal, onProgress, isCommand }: CallContext) {
   const { host, tls, founding, groups = smallestGroups, ...plan } = order;
   let stage: ProgressView = { step: 'network-keys', fraction: 0 };
   let begun = 0;

@@ -33,7 +33,7 @@ import { readOperatorKeys } from '../../company/operator-keys.ts';
 import { passPowers } from '../../founding/hand-over.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { type HeldNetwork, networkIn } from '../../network/renewal.ts';
-import { checkedName, createNode, firstPlace } from '../../node/creation.ts';
+import { checkedName, createNode, initialEndpoint } from '../../node/creation.ts';
 import { homeKeys } from '../../node/home-keys.ts';
 import { authorityKeysIn } from '../../node/homes.ts';
 import { portRefusal } from '../../node/port-check.ts';
@@ -43,7 +43,7 @@ import { groupParity } from '../../validator/ledger-sharing.ts';
 import { storedGenesis, withServices } from './creation.ts';
 import { initNetwork } from './init.ts';
 
-type Order = OperatorRequest<'ownNetwork.foundNode'> & { readonly home: string; readonly lock: DocumentLock };
+type FoundNodeOptions = OperatorRequest<'ownNetwork.foundNode'> & { readonly home: string; readonly lock: DocumentLock };
 
 /**
  * One storage node is enough to deliver data. They all run in one process, so a higher threshold would protect nothing.
@@ -55,7 +55,7 @@ const storage = { proxies: nodeStorageMax, threshold: 1 };
  * Creates the network and its node, or resumes an interrupted attempt.
  * @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_*`, `HOME_*`, `NETWORK_PLAN_INVALID`, `CHAIN_*`
  */
-export async function foundNode(order: Order, log: (line: string) => void, context: CallContext): Promise<void> {
+export async function foundNode(order: FoundNodeOptions, log: (line: string) => void, context: CallContext): Promise<void> {
   const { home, lock } = order;
   if (await isComplete(home)) return void (await createNode(order));
 
@@ -92,7 +92,7 @@ async function isComplete(home: string): Promise<boolean> {
 }
 
 /** Checks the settings, and creates the network unless the folder has one. Returns the node's ports. */
-async function prepareNetwork(order: Order, log: (line: string) => void, context: CallContext) {
+async function prepareNetwork(order: FoundNodeOptions, log: (line: string) => void, context: CallContext) {
   const { home, lock } = order;
   const hasNetwork = existsSync(join(home, 'network.json'));
   const present = hasNetwork ? await presentAuthority(home, lock) : undefined;
@@ -100,7 +100,7 @@ async function prepareNetwork(order: Order, log: (line: string) => void, context
   // Only this computer uses the validators' port at first, so any free one will do.
   const usual = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
   const wanted = order.validatorPort || (await sharedPeerPort(home)) || (order.validatorPort ?? usual);
-  const { place } = await firstPlace({ ...order, validatorPort: wanted, isFounder: true }, present);
+  const { place } = await initialEndpoint({ ...order, validatorPort: wanted, isFounder: true }, present);
 
   const refusal = await portRefusal(place);
   if (refusal !== null && !order.startsLater) throw refusal;

@@ -9,12 +9,12 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { GenesisDocument } from '../../../ledger/genesis.ts';
 import type { ListedValidator } from '../../../ledger/validators.ts';
 import { newGenesis } from '../../founding/new-chain.ts';
-import { type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
+import { type ListenSettings, writeServiceDescription } from '../../hosting/service-description.ts';
 import { makeValidatorKeys } from '../../validator/state.ts';
 
 /** The address on which a validator listens for clients, and the port on which it listens for peers. */
-interface ValidatorPlace {
-  readonly rpc: ServicePlace;
+interface ValidatorAddresses {
+  readonly rpc: ListenSettings;
   readonly peers: number;
 }
 
@@ -24,7 +24,7 @@ interface ValidatorHomesPlan {
   /** The validators' homes, with one list per group. */
   readonly homes: readonly (readonly HomeStore[])[];
   /** One entry per validator, in the order of the homes. */
-  readonly places: readonly ValidatorPlace[];
+  readonly places: readonly ValidatorAddresses[];
   /** The host at which the validators reach each other. */
   readonly host: string;
   readonly chainId: number;
@@ -42,7 +42,7 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
   for (const group of homes) {
     const members: ListedValidator[] = [];
     for (const home of group) {
-      const { rpc, peers } = places[next++] as ValidatorPlace;
+      const { rpc, peers } = places[next++] as ValidatorAddresses;
       const names = await makeValidatorKeys(homeDocuments(home), home.folder, systemRandom);
       await writeServiceDescription(home.folder, {
         version: 1,

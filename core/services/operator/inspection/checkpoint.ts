@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../adapters/chain/chain-failure.ts';
-import { asking } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
 import { askValidators, requireValidators } from '../../../adapters/chain/epoch-reader.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import type { NodeLink } from '../../../adapters/chain/node-link.ts';
@@ -54,13 +54,15 @@ export async function surveyCheckpoint(home: string, network: Network, provider:
   return { state: 'outdated', checkpoint, summary, steps: publishing, mayPublish: true };
 }
 
-const isCurrent = asking(async (home: string, network: Network, provider: ChainProvider, { height }: Checkpoint): Promise<boolean> => {
-  const epoch = await askValidators(provider, network);
-  if (epoch.startHeight === height) return true;
-  // When a network is founded, handing control to the authorities begins epoch 1 without changing the validators, so the checkpoint is
-  // still current.
-  return epoch.number === 1 && isDeepStrictEqual(epoch.validators, (await genesisIn(home, network)).validators);
-});
+const isCurrent = withChainErrors(
+  async (home: string, network: Network, provider: ChainProvider, { height }: Checkpoint): Promise<boolean> => {
+    const epoch = await askValidators(provider, network);
+    if (epoch.startHeight === height) return true;
+    // When a network is founded, handing control to the authorities begins epoch 1 without changing the validators, so the checkpoint is
+    // still current.
+    return epoch.number === 1 && isDeepStrictEqual(epoch.validators, (await genesisIn(home, network)).validators);
+  },
+);
 
 async function stepsBeforeFirst(network: Network, provider: ChainProvider): Promise<Step[]> {
   const [nodes, authorities] = await Promise.all([

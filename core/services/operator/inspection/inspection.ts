@@ -13,7 +13,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { type GenesisDocument, genesisBlock, genesisHash } from '../../../ledger/genesis.ts';
 import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
-import { joinedPace } from '../../../ledger/pace.ts';
+import { mergePaces } from '../../../ledger/pace.ts';
 import type { Receipt } from '../../../ledger/receipt.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
@@ -81,7 +81,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
       // In a closed network, the operator reads only from its own node.
       const urls = network.closed ? chainNodesOf(network).slice(0, 1) : network.chain.rpcUrls;
       const responses = await askAll(urls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
-      return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
+      return mergePaces(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
     /**
      * Returns a verified block with its decoded transactions.
@@ -90,7 +90,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
     async block(height: number) {
       if (height === 0) return { hash: genesisHash(document), header: genesisBlock(document).header, transactions: [] };
       const { hash, block, receipts } = await verify(height);
-      const transactions = block.transactions.map((raw, position) => inspected(raw, receipts[position] as Receipt, network));
+      const transactions = block.transactions.map((raw, position) => inspectTransaction(raw, receipts[position] as Receipt, network));
       return { hash, header: block.header, transactions };
     },
     /** Verifies that a block is final, trusting no node. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
@@ -109,7 +109,7 @@ async function nodeWith(height: number, urls: readonly string[], network: Networ
   throw failures.length === urls.length && failures[0] instanceof AppError ? failures[0] : blockUnknown(height);
 }
 
-function inspected(raw: Uint8Array, { succeeded, gasUsed, logs }: Receipt, network: Network): InspectedTransaction {
+function inspectTransaction(raw: Uint8Array, { succeeded, gasUsed, logs }: Receipt, network: Network): InspectedTransaction {
   const transaction = Transaction.from(toHex(raw));
   const lower = (address: string) => address.toLowerCase() as Hex;
   const to = transaction.to === null ? null : lower(transaction.to);

@@ -28,7 +28,7 @@ import { signDigest } from '../../signatures.ts';
 import { inGroups } from '../../signer-code.ts';
 import { signerOf } from '../calls.ts';
 
-const placeSchema = z.object({
+const networkFactsSchema = z.object({
   name: authorityCard.shape.name,
   chain: networkChain,
   authority: authorityCard.shape.authority,
@@ -42,7 +42,7 @@ const placeSchema = z.object({
 export const proposalSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('founding'),
-    network: placeSchema,
+    network: networkFactsSchema,
     contract: hexOfLength(20),
     next: z.array(authorityCard).min(1).max(authoritiesMax),
   }),
@@ -92,7 +92,7 @@ export type ChangeResponse = z.infer<typeof changeResponseSchema>['piece'];
 
 /** The facts that an operator approves. These facts stay the same in all attempts at one change. */
 export interface ChangeTerms {
-  readonly network: z.infer<typeof placeSchema>;
+  readonly network: z.infer<typeof networkFactsSchema>;
   readonly contract: Hex;
   readonly number: number;
   readonly next: readonly AuthorityCard[];
@@ -104,7 +104,7 @@ export interface ChangeTerms {
 export function termsOf(proposal: Proposal): ChangeTerms {
   if (proposal.kind === 'founding') {
     const { network, contract, next } = proposal;
-    return { network: placeSchema.parse(network), contract, number: 1, next, parameters: null };
+    return { network: networkFactsSchema.parse(network), contract, number: 1, next, parameters: null };
   }
   const { name, chain, authority, firstBlock, authorities, pkg } = readNetworkFile(proposal.file).network;
   if (authorities === undefined) throw changeInvalid(say`The network file lists no authorities.`);

@@ -78,7 +78,7 @@ export function wrongCard(name: string): Error {
 }
 
 /** Returns the text that an operator reads about a proposal. `present` is null if the operator's authority has no network yet. */
-export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
+export function describeAuthorityChange({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
   // The proposer could list its own keys under another company's name. Only the named company can confirm that the keys belong to it.
   const witnesses = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
@@ -88,9 +88,9 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
       : say`${proposer.name} invites you to the network "${network.name}" with these authorities: ${named(next)}.`;
   return listed(
     [
-      present === null ? invitation : differenceWords(proposer.name, present, next),
+      present === null ? invitation : describeListDifference(proposer.name, present, next),
       say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
-      ...(present === null ? [] : lostNamesWords(present, next)),
+      ...(present === null ? [] : lostNamesWarnings(present, next)),
       say`Before you approve, call these companies: ${[...witnesses].join(', ')}. Check that each of them sees the code ${proposalCode(proposal)}.`,
     ],
     ' ',
@@ -101,13 +101,13 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
  * Warns if the authorities that stay do not form a majority of the new list.
  * A member's confirmed company name needs a majority's signatures, so all such names would become invalid.
  */
-export function lostNamesWords(present: Cards, next: Cards): Sentence[] {
+export function lostNamesWarnings(present: Cards, next: Cards): Sentence[] {
   const staying = next.filter(({ account }) => present.some((card) => card.account === account));
   if (staying.length >= majorityOf(next.length)) return [];
   return [say`Members with a confirmed name appear unnamed until the joining companies confirm it too.`];
 }
 
-function differenceWords(proposer: string, present: Cards, next: Cards): Sentence {
+function describeListDifference(proposer: string, present: Cards, next: Cards): Sentence {
   const added = named(next.filter((card) => !hasCard(present, card)));
   const removed = named(present.filter((card) => !hasCard(next, card)));
   if (added && removed) return say`${proposer} wants to replace ${removed} with ${added} in the list of authorities.`;

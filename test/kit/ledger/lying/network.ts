@@ -5,8 +5,8 @@ import { basename, join } from 'node:path';
 import { forgetFailover } from '../../../../core/adapters/chain/failovers.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import { startService } from '../../../../core/services/launch/service-home.ts';
-import type { Participant } from '../../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../../core/services/member/home/participant-home.ts';
+import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
+import { createMemberHome, unlockMemberHome } from '../../../../core/services/member/home/participant-home.ts';
 import { type NetworkOperator, openNetworkOperator } from '../../../../core/services/operator/operator.ts';
 import { start as startValidator, type ValidatorConfig } from '../../../../core/services/validator/validator.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';
@@ -75,21 +75,21 @@ export async function startLyingNetwork() {
         stops.push(() => service.stop());
       }
     },
-    async join(name: string, roles: number): Promise<Participant> {
-      const { participant } = await createParticipant({ ...configOf(name), networkFile: readFileSync(folders.networkFile, 'utf8') });
-      stops.push(() => participant.close());
-      const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
+    async join(name: string, roles: number): Promise<OpenHome> {
+      const { openHome } = await createMemberHome({ ...configOf(name), networkFile: readFileSync(folders.networkFile, 'utf8') });
+      stops.push(() => openHome.close());
+      const { applicationId } = await openHome.membership.apply({ name, contact: name, roles });
       await withOperator(async (operator) => {
         await operator.decide(applicationId, 'approve', '');
-        await operator.fund(participant.keysOf(0).account.address, STARTING_WEI);
+        await operator.fund(openHome.keysOf(0).account.address, STARTING_WEI);
       });
-      await participant.membership.enrol(1);
-      return participant;
+      await openHome.membership.enrol(1);
+      return openHome;
     },
-    async openBuyer(): Promise<Participant> {
-      const participant = await openParticipant(configOf('buyer'));
-      stops.push(() => participant.close());
-      return participant;
+    async openBuyer(): Promise<OpenHome> {
+      const openHome = await unlockMemberHome(configOf('buyer'));
+      stops.push(() => openHome.close());
+      return openHome;
     },
     /** Saves the ledger, and the stopped homes of the services and the buyer. */
     async save(): Promise<void> {

@@ -13,7 +13,7 @@ import { advanceBuying } from '../../../../core/services/member/buying/purchases
 import { publishRequest, saveRequestDraft } from '../../../../core/services/member/buying/requests/publish-request.ts';
 import { requireDataset } from '../../../../core/services/member/data/datasets/datasets.ts';
 import { importTable } from '../../../../core/services/member/data/datasets/tables.ts';
-import type { Participant } from '../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
 import { advanceSale, draftSale } from '../../../../core/services/member/selling/offers/offers.ts';
 import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import { datasetMachine } from '../../../../core/sharing/dataset-workflow.ts';
@@ -48,7 +48,7 @@ export async function playStory() {
   const withdrawn = await makeOffer(net, owner, requestId, 22);
 
   const market = abiOf('tradeMarket');
-  const send = (member: Participant, data: string, value = 0n) =>
+  const send = (member: OpenHome, data: string, value = 0n) =>
     transact(net.ask, toHex(member.keysOf(0).account.privateKey), { to: net.network.contracts.tradeMarket as Hex, data, value });
   for (const { offerId } of [sold, withdrawn]) await send(owner, market.encodeFunctionData('takeBack', [offerId]));
   await advanceBuying(buyer, refunded.offerId, { buy: true, confirm: false });
@@ -77,7 +77,7 @@ export async function playStory() {
   };
 }
 
-async function makeOffer(net: LyingNetwork, owner: Participant, requestId: Hex, rows: number) {
+async function makeOffer(net: LyingNetwork, owner: OpenHome, requestId: Hex, rows: number) {
   const path = writeReadings(join(net.folder, 'readings.csv'), rows);
   const { datasetId } = await importTable(owner, path, { pseudonymIndex: 0, units: new Map() });
   const { clock, random, tools, transfer } = owner;
@@ -86,7 +86,7 @@ async function makeOffer(net: LyingNetwork, owner: Participant, requestId: Hex, 
   assert(record !== null, 'the dataset must be recorded');
   const { offerId } = await draftSale(owner, requestId, datasetId);
   await advanceSale(owner, offerId);
-  const { answer, words } = await owner.trade.offerWords(BigInt(offerId));
+  const { answer, words } = await owner.trade.publishedOffer(BigInt(offerId));
   const step = (await owner.outbox.finished()).at(-1);
   const { input } = (await net.ask({ method: 'eth_getTransactionByHash', params: [step?.hash] })) as { input: Hex };
   return { offerId: BigInt(offerId), record, described: describedHash(answer, words), call: input };

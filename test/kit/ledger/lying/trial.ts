@@ -1,7 +1,7 @@
 /** Tries one lie on a member, a storage node and an authority, which all return from the middle of the story. */
 import { deepStrictEqual, ok } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
-import type { Participant } from '../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
 import { honest, type Lie } from '../lying-node.ts';
 import { type LieCase, lieCases } from './cases.ts';
 import type { Story } from './story.ts';
@@ -17,7 +17,7 @@ export async function startRoles(story: Story) {
   return { buyer, work: workOf(story, buyer) };
 }
 
-export async function liarsNamedBy({ index }: Participant): Promise<string[]> {
+export async function liarsNamedBy({ index }: OpenHome): Promise<string[]> {
   const status = await index.provider.follower?.status();
   ok(status, 'the member must verify its reads');
   return status.liars.map(({ url }) => url);

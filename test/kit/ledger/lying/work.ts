@@ -6,7 +6,7 @@ import { pseudonymSigner } from '../../../../core/adapters/http/request-signatur
 import { isAppError } from '../../../../core/base/app-error.ts';
 import { toHex } from '../../../../core/base/bytes.ts';
 import type { PseudonymKeys } from '../../../../core/crypto/key-derivation.ts';
-import type { Participant } from '../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
 import type { PanelMember } from '../../../../core/sharing/authorities/panel.ts';
 import { deletionMark } from '../../../../core/sharing/trade/deletion.ts';
 import { identityOfDataset } from '../../../../core/sharing/trade/header-check.ts';
@@ -34,7 +34,7 @@ const PAYMENT_MS = 15_000;
 const delays = ['CHAIN_UNREACHABLE', 'CHAIN_OUTCOME_UNKNOWN', 'SERVICE_BUSY', 'SERVICE_UNREACHABLE'];
 
 /** Every step is safe to repeat. `ask` reaches the chain on which the payment must arrive. */
-export function workOf({ network, owner, offers, ask }: Story, buyer: Participant): Work {
+export function workOf({ network, owner, offers, ask }: Story, buyer: OpenHome): Work {
   const { chain, contracts, proxies } = network;
   const { refunded, sold, withdrawn } = offers;
   const keys = buyer.keysOf(0);

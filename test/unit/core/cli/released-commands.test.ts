@@ -63,10 +63,10 @@ async function expectKept(name: string, promised: ReleasedCommand): Promise<void
   // The command is only parsed.
   command.action(() => undefined);
   const expectAccepted = async (args = '', option = '', required = promised.required) => {
-    const words = `${name} ${args} ${required} ${option}`.trim().split(/ +/);
-    await expect(program.parseAsync(words, { from: 'user' }), words.join(' ')).resolves.toBe(program);
+    const commandArgs = `${name} ${args} ${required} ${option}`.trim().split(/ +/);
+    await expect(program.parseAsync(commandArgs, { from: 'user' }), commandArgs.join(' ')).resolves.toBe(program);
     // If a flag took no value, its value could pass as an argument.
-    expect(command.args.join(' '), words.join(' ')).toBe(args);
+    expect(command.args.join(' '), commandArgs.join(' ')).toBe(args);
   };
   for (const args of promised.arguments) await expectAccepted(args);
   for (const option of promised.options.split(/ (?=-)/)) await expectAccepted(promised.arguments[0], option);

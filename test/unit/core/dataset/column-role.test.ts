@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { roleOf } from '../../../../core/dataset/column-role.ts';
 
-const values = (count: number, valueAt: (place: number) => number) => Array.from({ length: count }, (_, place) => valueAt(place));
+const values = (count: number, valueAt: (index: number) => number) => Array.from({ length: count }, (_, index) => valueAt(index));
 
 test.each([
   ['counter', 'parts GoodParts part_count PARTCNT Stückzahl Zaehlerstand Betriebsstunden total_kWh line/Counter1/value errorCount'],

@@ -8,7 +8,7 @@ import { textSource } from '../../../kit/tables/text-source.ts';
 const joined = async (...texts: string[]) =>
   readTable(
     joinedRows(
-      texts.map((text, place) => ({ name: `${place + 1}.csv`, source: textSource(text) })),
+      texts.map((text, index) => ({ name: `${index + 1}.csv`, source: textSource(text) })),
       {},
     ),
   );

@@ -19,7 +19,7 @@ const each = (...values: ReadingValue[]) => values.map((value, row): Reading => 
 function tableOf(series: readonly (readonly Reading[])[], every: RowRule['every'] = null, unit = '', skipsUnfit = false) {
   const kindOf = (readings: readonly Reading[]) => (typeof readings[0]?.[1] === 'string' ? 'text' : 'number');
   return tableOfReadings(
-    series.map((readings, place) => ({ title: `s${place}`, unit: kindOf(readings) === 'text' ? '' : unit, kind: kindOf(readings) })),
+    series.map((readings, index) => ({ title: `s${index}`, unit: kindOf(readings) === 'text' ? '' : unit, kind: kindOf(readings) })),
     series.map((readings) => ({
       name: '',
       timesNs: BigInt64Array.from(readings, ([ns]) => ns),

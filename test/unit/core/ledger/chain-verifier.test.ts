@@ -6,7 +6,7 @@ import { concatBytes, fromHex, toHex } from '../../../../core/base/bytes.ts';
 import { type Block, type BlockHeader, blockHash, encodeBlock, encodeHeader } from '../../../../core/ledger/block.ts';
 import { type CertifiedBytes, VerificationError } from '../../../../core/ledger/chain-verifier.ts';
 import { anchorsUpTo, type BlockSource, headersBelow, MissingBlockError } from '../../../../core/ledger/chain-walk.ts';
-import { type FinalBlock, placedLogs } from '../../../../core/ledger/final-blocks.ts';
+import { type FinalBlock, positionedLogs } from '../../../../core/ledger/final-blocks.ts';
 import { finalBlockOf, logsOf } from '../../../../core/ledger/linked-block.ts';
 import { orderedTrieRoot } from '../../../../core/ledger/merkle-patricia-trie.ts';
 import { encodeReceipts, type Receipt } from '../../../../core/ledger/receipt.ts';
@@ -120,9 +120,9 @@ describe('a batch', () => {
   test("gives the ledger's own blocks, receipts and logs, also for a padded transaction", () => {
     const heights = Array.from({ length: 10 }, (_, index) => index + 1);
     const linked = verifier.linked(1, heights.map(stored));
-    expect(placedLogs(final(10))).toHaveLength(3);
+    expect(positionedLogs(final(10))).toHaveLength(3);
     expect(linked.map((block) => finalBlockOf(block, decodeTransaction, keccak256))).toEqual(heights.map(final));
-    expect(linked.map((block) => logsOf(block, keccak256))).toEqual(heights.map(final).map(placedLogs));
+    expect(linked.map((block) => logsOf(block, keccak256))).toEqual(heights.map(final).map(positionedLogs));
   });
 
   test('is refused if a block is skipped or replaced', () => {

@@ -6,7 +6,7 @@ import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto
 import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';
 import { rememberingVerifier } from '../../../../core/adapters/system/node-ed25519.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
-import { type FinalBlock, placedLogs } from '../../../../core/ledger/final-blocks.ts';
+import { type FinalBlock, positionedLogs } from '../../../../core/ledger/final-blocks.ts';
 import { handleRpc, type RpcHandler } from '../../../../core/ledger/json-rpc.ts';
 import { Ledger } from '../../../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../../../core/ledger/ledger-store.ts';
@@ -169,7 +169,7 @@ describe('log queries', () => {
   const HEAD = 60;
 
   const scanned = (ledger: Ledger, filter: LogFilter, from: number, to: number) =>
-    Array.from({ length: to - from + 1 }, (_, offset) => placedLogs(ledger.blocks.at(from + offset) as FinalBlock))
+    Array.from({ length: to - from + 1 }, (_, offset) => positionedLogs(ledger.blocks.at(from + offset) as FinalBlock))
       .flat()
       .filter(({ log }) => matchesLog(filter, log));
 

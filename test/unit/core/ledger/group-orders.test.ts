@@ -18,7 +18,7 @@ import {
 } from '../../../../core/ledger/system-transactions.ts';
 import { orderFor } from '../../../../core/ledger/validator-changes.ts';
 import { membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
-import { validatorChangeWords } from '../../../../core/sharing/authorities/call-words.ts';
+import { describeValidatorChange } from '../../../../core/sharing/authorities/call-words.ts';
 import { hashOf, memberVote } from '../../../kit/consensus/consensus-scene.ts';
 import { validators as four, listed } from '../../../kit/consensus/listed-validators.ts';
 import { certificateFor } from '../../../kit/ledger/certified-proposer.ts';
@@ -80,10 +80,10 @@ describe('an order that changes the groups', () => {
   });
 
   test('is described by the validators of that group alone', () => {
-    const added = english(validatorChangeWords(four, five));
+    const added = english(describeValidatorChange(four, five));
     expect(added).toContain('from 4 to 5. A block then needs 4 of them.');
     expect(added.match(/\w+ group \d/g)).toEqual(Array(3).fill('to group 5'));
-    expect(english(validatorChangeWords(five, five.toSpliced(1, 1))).match(/\w+ group \d/g)).toEqual(Array(3).fill('from group 2'));
+    expect(english(describeValidatorChange(five, five.toSpliced(1, 1))).match(/\w+ group \d/g)).toEqual(Array(3).fill('from group 2'));
   });
 });
 

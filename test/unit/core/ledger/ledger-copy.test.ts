@@ -249,10 +249,10 @@ function changed<Item extends object>(random: Seeded, items: readonly Item[]): I
       const names = Object.keys(item) as (keyof Item)[];
       const name = names[random.below(names.length)] as keyof Item;
       const bytes = (item[name] as Uint8Array).slice();
-      const place = random.below(bytes.length);
-      if (random.chance(0.2)) copy[at] = { ...item, [name]: bytes.slice(0, place) };
+      const index = random.below(bytes.length);
+      if (random.chance(0.2)) copy[at] = { ...item, [name]: bytes.slice(0, index) };
       else {
-        bytes[place] = (bytes[place] as number) ^ (1 + random.below(255));
+        bytes[index] = (bytes[index] as number) ^ (1 + random.below(255));
         copy[at] = { ...item, [name]: bytes };
       }
       return copy;

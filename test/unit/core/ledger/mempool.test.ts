@@ -54,7 +54,7 @@ const reasonOf = (mempool: Mempool, of: SignedTransaction): string => {
 
 describe('the mempool', () => {
   it('serves the offers of 300 accounts with only an allowance, three in a block, and lets funded accounts go first', () => {
-    const senders = Array.from({ length: 300 }, (_, place) => 1000 + place);
+    const senders = Array.from({ length: 300 }, (_, index) => 1000 + index);
     const nonces: Record<string, number> = {};
     const mempool = pool(nonces, Object.fromEntries(senders.map((sender) => [address(sender), ALLOWANCE_WEI])));
     for (const sender of senders) expect(reasonOf(mempool, transaction(sender, 0, 1n, 680_000n))).toBe('added');

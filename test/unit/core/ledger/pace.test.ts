@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import type { FinalBlock } from '../../../../core/ledger/final-blocks.ts';
 import { mempoolTransactionsMax, paceBlocksMax } from '../../../../core/ledger/limits.ts';
-import { type BlockPace, type FollowedLedger, joinedPace, PaceHistory, paceSeries } from '../../../../core/ledger/pace.ts';
+import { type BlockPace, type FollowedLedger, mergePaces, PaceHistory, paceSeries } from '../../../../core/ledger/pace.ts';
 
 const hashOf = (number: number): Hex => `0x${number.toString(16).padStart(64, '0')}`;
 const rawOf = (number: number) => new TextEncoder().encode(String(number));
@@ -85,7 +85,7 @@ describe('statistics', () => {
   });
 
   test('count each block once and merge the latencies of all validators', () => {
-    const joined = joinedPace([
+    const joined = mergePaces([
       { sinceMs: 500, blocks: [block(2, 2_010, 4, 90), block(3, 3_000, 1)] },
       { sinceMs: 100, blocks: [block(1, 1_000, 2), block(2, 2_000, 4, 30)] },
     ]);
@@ -96,7 +96,7 @@ describe('statistics', () => {
       [3, 3_000],
     ]);
     expect(joined?.blocks[1]?.waits).toEqual({ count: 2, totalMs: 120, leastMs: 30, greatestMs: 90 });
-    expect(joinedPace([])).toBeNull();
+    expect(mergePaces([])).toBeNull();
   });
 
   test('are grouped by time interval, and show null instead of zero for intervals before the history begins', () => {

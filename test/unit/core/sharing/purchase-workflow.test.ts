@@ -34,8 +34,8 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   const { engine, publicParameters: parameters, masterSecret, chain } = world;
   const trade = new MemoryTrade();
   const proxyKeys = behaviours.map(() => freshPseudonym().requestKey.publicKey);
-  const market = { ...marketOfOne(), threshold: 2, proxies: behaviours.map(() => ({})) } as unknown as TradeTools['place']['market'];
-  const place = { chainId: network.chainId, dataRecords: network.dataRecords, market };
+  const market = { ...marketOfOne(), threshold: 2, proxies: behaviours.map(() => ({})) } as unknown as TradeTools['deployment']['market'];
+  const deployment = { chainId: network.chainId, dataRecords: network.dataRecords, market };
   const dataset = recordDataset(world, parameters);
   const asked = askOnChain(world, trade);
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + 7n * DAY);
@@ -44,7 +44,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     contract: market.address,
     offerId,
     ownerIdentity: dataset.context.ownerIdentity,
-    receiverIdentity: receiverOf(place, asked.buyer.account.address, offerId),
+    receiverIdentity: receiverOf(deployment, asked.buyer.account.address, offerId),
     headerHash: dataset.record.headerHash,
   };
   const ownerKey = generateIdentityKey(engine, masterSecret, context.ownerIdentity, systemRandom);
@@ -75,11 +75,11 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   });
   const tools = {
     documents: new MemoryDocuments(),
-    place,
+    deployment,
     engine,
     parameters,
     chain,
-    trade: Object.assign(trade, { offerWords: async () => ({ grantHash: hash, answer: 0n, words: '' }) }),
+    trade: Object.assign(trade, { publishedOffer: async () => ({ grantHash: hash, answer: 0n, words: '' }) }),
     outbox: {
       perform: async (_: string, __: unknown, { method }: { method: string }) => {
         calls.push(method);

@@ -10,11 +10,11 @@ import {
 } from '../../../../core/dataset/decimal.ts';
 import { parseTimestamp, type TimeReading } from '../../../../core/dataset/timestamp.ts';
 import { type CellReading, categoryStored, columnRange, encodeCell, formatStored } from '../../../../core/version-1/cell.ts';
-import type { PromisedColumn } from '../../../../core/version-1/schema.ts';
+import type { CommittedColumn } from '../../../../core/version-1/schema.ts';
 
 const calendar: TimeReading = { format: 'calendar', zoneOffsetMinutes: 0 };
 const reading: CellReading = { decimalMark: '.', time: calendar };
-const number = (scale: number, width: 16 | 32 | 64): PromisedColumn => ({
+const number = (scale: number, width: 16 | 32 | 64): CommittedColumn => ({
   source: 0,
   name: 'value',
   unit: '',
@@ -22,8 +22,8 @@ const number = (scale: number, width: 16 | 32 | 64): PromisedColumn => ({
   scale,
   width,
 });
-const time: PromisedColumn = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 };
-const category: PromisedColumn = { source: 0, name: 'state', unit: '', type: 'category', scale: 0, width: 64 };
+const time: CommittedColumn = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 };
+const category: CommittedColumn = { source: 0, name: 'state', unit: '', type: 'category', scale: 0, width: 64 };
 
 const fixed = (text: string, scale: number) => toFixedPoint(parseDecimal(text, '.') as Decimal, scale);
 

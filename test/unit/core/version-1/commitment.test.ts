@@ -6,13 +6,13 @@ import type { FieldHash } from '../../../../core/dataset/field.ts';
 import { type ColumnReader, columnLength, dataViewOf, storedValues, writeStored } from '../../../../core/version-1/canonical-column.ts';
 import { type Commitment, commitDataset, type DatasetFacts } from '../../../../core/version-1/commitment.ts';
 import { SEGMENT_ROWS } from '../../../../core/version-1/constants.ts';
-import { type PromisedColumn, promisedColumns } from '../../../../core/version-1/schema.ts';
+import { type CommittedColumn, committedColumns } from '../../../../core/version-1/schema.ts';
 import { plainRoot } from '../../../vectors/plain-commitment.ts';
 
 const seed = new Uint8Array(32).map((_, index) => index);
 const seedHex = `0x${Buffer.from(seed).toString('hex')}`;
 const rows = 2 * SEGMENT_ROWS + 5;
-const columns: readonly PromisedColumn[] = [
+const columns: readonly CommittedColumn[] = [
   { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 },
   { source: 1, name: 'temperature', unit: '°C', type: 'number', scale: 3, width: 32 },
   { source: 3, name: 'level', unit: '', type: 'number', scale: 0, width: 16 },
@@ -32,7 +32,7 @@ const cells = columns.map(({ width }) =>
 
 function readerOf(stored: readonly (readonly bigint[])[]): ColumnReader & { reads: [number, number, number][] } {
   const bytes = stored.map((values, position) => {
-    const width = (columns[position] as PromisedColumn).width;
+    const width = (columns[position] as CommittedColumn).width;
     const column = new Uint8Array(columnLength(width, values.length));
     for (const [index, value] of values.entries()) writeStored(dataViewOf(column), width, index, value);
     return column;
@@ -42,7 +42,7 @@ function readerOf(stored: readonly (readonly bigint[])[]): ColumnReader & { read
     reads,
     async read(position, firstRow, count) {
       reads.push([position, firstRow, count]);
-      const width = (columns[position] as PromisedColumn).width;
+      const width = (columns[position] as CommittedColumn).width;
       return (bytes[position] as Uint8Array).subarray(columnLength(width, firstRow), columnLength(width, firstRow + count));
     },
   };
@@ -75,7 +75,7 @@ describe('the root', () => {
       rootOf({ datasetId: `0x00${'c4'.repeat(31)}` }),
       rootOf({ totalRows: rows - 1 }),
       rootOf({}, new Uint8Array(32)),
-      rootOf({ schema: { columns: [{ ...(columns[2] as PromisedColumn), unit: '%' }] } }),
+      rootOf({ schema: { columns: [{ ...(columns[2] as CommittedColumn), unit: '%' }] } }),
     ]);
     expect(new Set(roots).size).toBe(roots.length);
     expect(await rootOf({ keywords: ['Temperature ', 'MACHINE', 'machine'] })).toBe(roots[0]);
@@ -97,7 +97,7 @@ describe('the root', () => {
 });
 
 test('the stored integers of a column are read back unchanged', () => {
-  for (const [position, column] of promisedColumns(facts.schema).entries()) {
+  for (const [position, column] of committedColumns(facts.schema).entries()) {
     const values = (cells[position] as bigint[]).slice(0, 20);
     const bytes = new Uint8Array(columnLength(column.width, 20));
     for (const [index, value] of values.entries()) writeStored(dataViewOf(bytes), column.width, index, value);

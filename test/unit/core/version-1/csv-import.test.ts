@@ -8,13 +8,13 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { importCsv } from '../../../../core/version-1/csv-import.ts';
 import { csvRecords, csvText } from '../../../../core/version-1/csv-records.ts';
 import { DatasetFolder } from '../../../../core/version-1/dataset-folder.ts';
-import type { PromisedColumn, Schema } from '../../../../core/version-1/schema.ts';
+import type { CommittedColumn, Schema } from '../../../../core/version-1/schema.ts';
 import { keyed } from '../../../kit/crypto/folder-keys.ts';
 
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const commas = { delimiter: ',', header: true, decimalMark: '.', time: calendar } as const;
-const time: PromisedColumn = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 };
-const value = (source: number, scale = 2, width: 16 | 32 | 64 = 32): PromisedColumn => ({
+const time: CommittedColumn = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 };
+const value = (source: number, scale = 2, width: 16 | 32 | 64 = 32): CommittedColumn => ({
   source,
   name: 'value',
   unit: '',

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { settleFolders } from '../../../../core/adapters/datasets/home-folders.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { openParticipant } from '../../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../../core/services/member/home/participant-home.ts';
 
 const datasetId = (digit: string): Hex => `0x00${digit.repeat(62)}`;
 const lock = { passphrase: 'a passphrase for tests' };
@@ -61,7 +61,7 @@ describe('opening the dataset folders of a home', () => {
 
 it('opening a home fails if joining the network was interrupted', async () => {
   await (await HomeStore.create(home, lock)).close();
-  await expect(openParticipant({ home, lock })).rejects.toMatchObject({ code: 'HOME_NOT_A_PARTICIPANT' });
+  await expect(unlockMemberHome({ home, lock })).rejects.toMatchObject({ code: 'HOME_NOT_A_PARTICIPANT' });
 });
 
 it('opening a home fails if its network file is missing', async () => {
@@ -76,5 +76,5 @@ it('opening a home fails if its network file is missing', async () => {
   };
   await store.write('identity', identity);
   await store.close();
-  await expect(openParticipant({ home, lock })).rejects.toMatchObject({ code: 'FILE_NOT_READABLE' });
+  await expect(unlockMemberHome({ home, lock })).rejects.toMatchObject({ code: 'FILE_NOT_READABLE' });
 });

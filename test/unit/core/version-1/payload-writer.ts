@@ -12,7 +12,7 @@ import {
   type PayloadManifest,
   VERSION_BYTES,
 } from '../../../../core/version-1/payload.ts';
-import { keywordTags, promisedColumns } from '../../../../core/version-1/schema.ts';
+import { committedColumns, keywordTags } from '../../../../core/version-1/schema.ts';
 
 /** The content of a dataset, streamed. */
 export interface PayloadContent {
@@ -36,7 +36,7 @@ export function payloadLength(manifest: PayloadManifest): number {
 /** Yields exactly {@link payloadLength} bytes. An assertion fails if the content has a different length. */
 export async function* payloadBytes(manifest: PayloadManifest, content: PayloadContent): AsyncGenerator<Uint8Array> {
   yield payloadHead(manifest);
-  for (const [position, column] of promisedColumns(manifest.schema).entries()) {
+  for (const [position, column] of committedColumns(manifest.schema).entries()) {
     yield* ofLength(content.columnBytes(position), columnLength(column.width, manifest.rows));
   }
   yield* ofLength(content.sourceBytes(), manifest.file.size);

@@ -6,7 +6,7 @@ import { encodeRequirementFields, parseRequirementFields, requirementProblems } 
 import {
   parseRequirementDocument,
   type RequirementDocument,
-  readRequirementWords,
+  readRequirementJson,
   requirementFields,
 } from '../../../../core/version-1/requirement-document.ts';
 import { columnHash, keywordHash } from '../../../../core/version-1/schema.ts';
@@ -40,10 +40,10 @@ describe('the JSON description of a requirement', () => {
     }
     const spelled = parseRequirementDocument({ ...document, ...between('-007.50', '3.50') });
     const fields = requirementFields(spelled);
-    expect(readRequirementWords(JSON.stringify(spelled), fields)).toEqual(spelled);
+    expect(readRequirementJson(JSON.stringify(spelled), fields)).toEqual(spelled);
     // Another program may publish the same values in a different notation.
     const hostile = { ...spelled, ...between('-7.5', '35e-1') };
-    expect(readRequirementWords(JSON.stringify(hostile), fields)).toBeNull();
+    expect(readRequirementJson(JSON.stringify(hostile), fields)).toBeNull();
   });
 
   it('is converted to stored bounds, even if a bound is negative', () => {

@@ -4,12 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { normalizeKeyword } from '../../../../core/dataset/keywords.ts';
 import { isPlainFileName } from '../../../../core/version-1/description.ts';
 import {
+  type CommittedColumn,
   columnHash,
+  committedColumns,
   keywordHash,
   keywordTags,
-  type PromisedColumn,
   parseSchema,
-  promisedColumns,
 } from '../../../../core/version-1/schema.ts';
 
 const value = { source: 1, name: 'value', unit: '°C', type: 'number', scale: 3, width: 32 } as const;
@@ -18,7 +18,7 @@ const time = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, widt
 describe('schema', () => {
   test('text columns are left out of the commitment', () => {
     const schema = parseSchema({ columns: [time, value, { source: 4, name: 'note', type: 'text' }] });
-    expect(promisedColumns(schema)).toEqual([time, value]);
+    expect(committedColumns(schema)).toEqual([time, value]);
   });
 
   const refused: readonly (readonly [string, readonly unknown[], RegExp])[] = [
@@ -60,7 +60,7 @@ describe('schema', () => {
     const hash = columnHash(value);
     const changed = [{ name: 'values' }, { unit: 'K' }, { type: 'category' as const }, { width: 64 as const }, { scale: 2 }];
     for (const change of changed) expect(columnHash({ ...value, ...change })).not.toBe(hash);
-    const elsewhere: PromisedColumn = { ...value, source: 9 };
+    const elsewhere: CommittedColumn = { ...value, source: 9 };
     expect(columnHash(elsewhere)).toBe(hash);
     expect(columnHash({ ...value, name: 'value°', unit: 'C' })).not.toBe(hash);
   });

@@ -1,6 +1,6 @@
 /** Tests the calculations behind the buyer's screens: prefilled drafts, similar prices, chart ranges, axis labels and payments. */
 import { describe, expect, test } from 'vitest';
-import type { RequirementWordsView } from '../../../../core/operations/requests.ts';
+import type { RequirementDescriptionView } from '../../../../core/operations/requests.ts';
 import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
 import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
@@ -9,7 +9,7 @@ import { askedRange } from '../../../../renderer/features/received/asked-range.t
 import type { Claim } from '../../../../renderer/model/requirement-sentence.ts';
 import { timeLabels } from '../../../../renderer/ui/chart-times.ts';
 
-const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWordsView => ({
+const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementDescriptionView => ({
   version: 2,
   slots: [{ asks, kind: 'number', unit, claims }],
   keywords: [],
@@ -120,7 +120,7 @@ test('conditions are split into "proved before payment" and "checked after deliv
     proved: asking('Oil', '', shown),
     afterDelivery: asking('Oil', '', ...later),
   });
-  const text: RequirementWordsView = {
+  const text: RequirementDescriptionView = {
     version: 2,
     slots: [{ asks: 'State', kind: 'text', claims: [{ fact: 'values', atLeast: '5' }] }],
     keywords: [],

@@ -1,7 +1,7 @@
 /** Tests what the screens of feeds and subscriptions work out from the user's input. */
 
 import { describe, expect, test } from 'vitest';
-import { conditionsDraftOf, correctionOf, promisedIn } from '../../../../renderer/features/feeds/conditions-draft.ts';
+import { changedConditions, conditionsDraftOf, parseConditions } from '../../../../renderer/features/feeds/conditions-draft.ts';
 import {
   type ColumnDraft,
   columnChoiceOf,
@@ -45,12 +45,12 @@ describe('the correction of a feed', () => {
   test.each(['en', 'de'])('an untouched form changes nothing in %s', (language) => {
     const draft = conditionsDraftOf({ columns, promise }, language);
     expect(draft.columns.map(({ title }) => title)).toEqual(['b', 'c', 'i']);
-    expect(correctionOf(promise, promisedIn(draft, language) ?? expect.unreachable())).toBeNull();
+    expect(changedConditions(promise, parseConditions(draft, language) ?? expect.unreachable())).toBeNull();
   });
 
   test('names only what differs', () => {
     const corrected = { ...promise, between: [range('b'), range('c', '9')], maxGapSeconds: null };
-    expect(correctionOf(promise, corrected)).toEqual({ between: [range('c', '9')], dropRanges: ['i'], maxGapSeconds: null });
+    expect(changedConditions(promise, corrected)).toEqual({ between: [range('c', '9')], dropRanges: ['i'], maxGapSeconds: null });
   });
 });
 

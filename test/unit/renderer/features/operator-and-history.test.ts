@@ -7,7 +7,7 @@ import type { ProxyStorageView } from '../../../../core/operations/operator-view
 import { connectionOf } from '../../../../core/services/member/home/connection-rules.ts';
 import { accountIn, activityEntries } from '../../../../renderer/features/activity/activity-entries.ts';
 import { connectionStateOf, networkProblems } from '../../../../renderer/features/network/network-health.ts';
-import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';
+import { resolveOperatorRoute } from '../../../../renderer/features/network/operator-paths.ts';
 import { isNearlyFull, storageShares } from '../../../../renderer/features/storage/storage-shares.ts';
 
 describe('activity', () => {
@@ -163,5 +163,5 @@ test.each([
   ['/network/joined', { to: '/settings/network' }],
   ['/pkg', { to: '/members' }],
 ])('the path %s leads to its screen', (path, place) => {
-  expect(operatorPlace(path)).toEqual(place);
+  expect(resolveOperatorRoute(path)).toEqual(place);
 });

@@ -4,7 +4,7 @@ import type { ErrorCode } from '../../../../core/base/error-codes/index.ts';
 import { resumesAutomatically } from '../../../../core/operations/datasets.ts';
 import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
-import type { RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
+import type { RequirementDescriptionView, RequirementView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
 import { datasetSteps, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
@@ -51,7 +51,7 @@ describe('the steps of a dataset', () => {
   });
 });
 
-const asked: RequirementWordsView = {
+const asked: RequirementDescriptionView = {
   version: 2,
   slots: [{ asks: 'Pressure', kind: 'number', unit: 'bar', claims: [{ fact: 'greatest', atMost: '3.5' }] }],
   keywords: [],

@@ -64,7 +64,7 @@ test('series share a panel by their unit, or without one by the end of their nam
 });
 
 test('a wide table opens with a few panels', () => {
-  const series = [...'AVWNKA'].map((unit, place) => ({ id: String(place), title: '', unit, kind: 'number' as const, promised: null }));
+  const series = [...'AVWNKA'].map((unit, index) => ({ id: String(index), title: '', unit, kind: 'number' as const, promised: null }));
   expect(firstIds(series)).toEqual(['0', '1', '2', '3', '5']);
 });
 

@@ -4,7 +4,7 @@ import { createInstance } from 'i18next';
 import { describe, expect, test } from 'vitest';
 import { KINDS } from '../../../../core/dataset/table/constants.ts';
 import { factNames } from '../../../../core/dataset/table/facts.ts';
-import { type DryRunView, type RequirementWordsView, requirementWordsView } from '../../../../core/operations/requests.ts';
+import { type DryRunView, type RequirementDescriptionView, requirementDescriptionView } from '../../../../core/operations/requests.ts';
 import { conditionRows } from '../../../../renderer/model/condition-rows.ts';
 import { localDecimal, localDuration, utcTime } from '../../../../renderer/model/figures.ts';
 import { isolated } from '../../../../renderer/model/isolated.ts';
@@ -12,7 +12,7 @@ import { requirementSentence, type Slot, sentenceText, type Translate } from '..
 
 const rows = { fact: 'values', atLeast: '12000' };
 const complete = { fact: 'empty', atMost: '0' };
-const whole: RequirementWordsView = {
+const whole: RequirementDescriptionView = {
   version: 2,
   slots: [
     {
@@ -100,7 +100,7 @@ describe('the sentence of a requirement', () => {
         { fact: 'greatest', atMost: '35' },
       ];
       // The window receives requirements through this IPC schema, which replaces hidden characters.
-      const words = requirementWordsView.parse({ version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: [] });
+      const words = requirementDescriptionView.parse({ version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: [] });
       return requirementSentence(words, translate)[0];
     };
     expect(sentence('Flow\u202e')).toBe('every Flow\ufffd between 0 and 35');
@@ -109,13 +109,13 @@ describe('the sentence of a requirement', () => {
 
   test('states only one bound if the other bound is missing', async () => {
     const [pressure] = whole.slots;
-    const words = { ...whole, slots: [{ ...pressure, claims: pressure?.claims.slice(0, 1) }], keywords: [] } as RequirementWordsView;
+    const words = { ...whole, slots: [{ ...pressure, claims: pressure?.claims.slice(0, 1) }], keywords: [] } as RequirementDescriptionView;
     expect(sentenceText(requirementSentence(words, await translator('en')))).toBe('Every Pressure (bar) at least −0.50.');
   });
 });
 
 describe('the rows of a requirement', () => {
-  const read = async (words: RequirementWordsView, trial?: DryRunView) => conditionRows(words, await translator('en'), 'en', trial);
+  const read = async (words: RequirementDescriptionView, trial?: DryRunView) => conditionRows(words, await translator('en'), 'en', trial);
   const number = (asks: string, claims: Slot['claims']): Slot => ({ asks, kind: 'number', unit: 'bar', claims });
   const found = (text: string, holds = true, own: { bound: string; found: string } | null = null) => ({ holds, found: text, own });
   const trialOf = (unit: string, ...slots: DryRunView['slots'][number]['claims'][]) =>

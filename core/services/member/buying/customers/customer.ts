@@ -14,7 +14,7 @@ import type { ErrorView } from '../../../../operations/shapes.ts';
 import { customerOf, type InvitationKey, invitationIdOf, nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { type MakerLetter, openCustomerLetter, openMakerLetter, sealMakerLetter } from '../../../../sharing/fleets/letters.ts';
 import { DECISIONS_MAX, type RefusalCause } from '../../../../sharing/fleets/limits.ts';
-import { bind, hasNewSecondUse, placeRefusal } from '../../../../sharing/fleets/rules.ts';
+import { bind, hasNewSecondUse, machineSlotRefusal } from '../../../../sharing/fleets/rules.ts';
 import type { Letter, MailboxRules } from '../../../../sharing/mailboxes/letter.ts';
 import { NAMED_MAX } from '../../../../sharing/mailboxes/limits.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
@@ -24,14 +24,14 @@ import { acceptedListings } from '../../market/shares/accepted-invitations.ts';
 import { isOver } from '../invitations/invitation.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { type CustomerContext, joinMachine, machineNameOf, type Offered, offeredMachines } from './joining.ts';
-import { type CustomerRecord, customerDocument, type StoredPlace } from './record.ts';
+import { type CustomerRecord, customerDocument, type MachineSlot } from './record.ts';
 
 /** A refused listing is read again after this time, because its owner may have corrected it. */
 const RETRY_REFUSED_MS = 10 * 60_000;
 const listingCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
 
 /** Whether one of the customer's letters still offers the machine's newest feed. */
-const isOffered = ({ letters }: CustomerRecord, { listings }: StoredPlace) =>
+const isOffered = ({ letters }: CustomerRecord, { listings }: MachineSlot) =>
   letters.some(({ machines }) => machines.some(({ state, share }) => state !== 'ended' && share.listingId === listings.at(-1)));
 
 export class Customer {
@@ -66,14 +66,14 @@ export class Customer {
   async save(change: Partial<CustomerRecord>): Promise<void> {
     const record = { ...this.record, ...change };
     if (isDeepStrictEqual(record, this.record)) return;
-    await this.#context.member.participant.documents.save(customerDocument(this.invitationId), record);
+    await this.#context.member.openHome.documents.save(customerDocument(this.invitationId), record);
     this.record = record;
     this.#context.member.changed('subscriptions');
   }
 
   /** Returns the slot with this machine name. A slot is the maker's record of one machine of the customer, and of its feeds. */
-  placeOf(name: string): StoredPlace | undefined {
-    return this.record.places.find((place) => nameKey(place.name) === nameKey(name));
+  placeOf(name: string): MachineSlot | undefined {
+    return this.record.places.find((slot) => nameKey(slot.name) === nameKey(name));
   }
 
   /**
@@ -81,14 +81,14 @@ export class Customer {
    * The slot alone does not show this, because the fleet may have been dissolved and created again.
    */
   hasJoined({ name, share }: Offered): boolean {
-    const place = this.placeOf(name);
+    const slot = this.placeOf(name);
     const isInFleet = this.#context.subscriptions.fleets.destinationOf(share.listingId) !== undefined;
-    return place?.state === 'joined' && place.listings.at(-1) === share.listingId && isInFleet;
+    return slot?.state === 'joined' && slot.listings.at(-1) === share.listingId && isInFleet;
   }
 
   /** Adds a machine's slot, or replaces the slot with the same name. The caller must hold the mutex. */
-  savePlace(place: StoredPlace): Promise<void> {
-    return this.save({ places: [...this.record.places.filter(({ name }) => nameKey(name) !== nameKey(place.name)), place] });
+  saveSlot(slot: MachineSlot): Promise<void> {
+    return this.save({ places: [...this.record.places.filter(({ name }) => nameKey(name) !== nameKey(slot.name)), slot] });
   }
 
   /**
@@ -114,9 +114,9 @@ export class Customer {
    */
   async noteRemovals(): Promise<void> {
     if (!this.record.places.some(({ state }) => state === 'joined')) return;
-    const accepted = await acceptedListings(this.#context.member.participant);
-    for (const place of this.record.places)
-      if (place.state === 'joined' && !accepted.has(place.listings.at(-1) as Hex)) await this.savePlace({ ...place, state: 'removed' });
+    const accepted = await acceptedListings(this.#context.member.openHome);
+    for (const slot of this.record.places)
+      if (slot.state === 'joined' && !accepted.has(slot.listings.at(-1) as Hex)) await this.saveSlot({ ...slot, state: 'removed' });
   }
 
   /**
@@ -125,15 +125,15 @@ export class Customer {
    */
   async keepOut({ name, listingId }: Machine, caller: CallContext): Promise<void> {
     const offered = offeredMachines(this.record).find(({ share }) => share.listingId === listingId);
-    const unplaced = offered && { name: offered.name, listings: [listingId], shareId: offered.share.shareId };
-    const place = this.placeOf(name.slice(name.lastIndexOf('/') + 1)) ?? unplaced;
-    if (place === undefined) return;
-    await this.#context.invitations.leave(place.listings.at(-1) as Hex, caller);
-    await this.savePlace({ ...place, state: 'removed' });
+    const newSlot = offered && { name: offered.name, listings: [listingId], shareId: offered.share.shareId };
+    const slot = this.placeOf(name.slice(name.lastIndexOf('/') + 1)) ?? newSlot;
+    if (slot === undefined) return;
+    await this.#context.invitations.leave(slot.listings.at(-1) as Hex, caller);
+    await this.saveSlot({ ...slot, state: 'removed' });
   }
 
   get #account() {
-    return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account;
+    return this.#context.member.openHome.keysOf(FLEET_PSEUDONYM).account;
   }
 
   async #advance(mustRead: boolean, caller: CallContext): Promise<void> {
@@ -141,7 +141,7 @@ export class Customer {
     if (fleet === undefined) return;
     await this.noteRemovals();
     // Stop the machines of a withdrawn invitation before reading the mailbox, so that this works even if no storage node answers.
-    if (this.isWithdrawn) for (const place of this.record.places) await this.#free(place, caller);
+    if (this.isWithdrawn) for (const slot of this.record.places) await this.#free(slot, caller);
     const hasStrangers = mustRead && (await this.#read(fleet, caller));
     try {
       if (!this.isWithdrawn) await this.#admit(mustRead, caller);
@@ -152,9 +152,9 @@ export class Customer {
 
   /** Reads the mailbox and stores the new letters. Returns whether the mailbox also holds letters from strangers. */
   async #read(fleet: FleetRecord, caller: CallContext): Promise<boolean> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { sent } = this.record;
-    const { letters, state, isStored } = await readLetters(participant, FLEET_PSEUDONYM, mailboxOf(this.invitation), sent?.serial);
+    const { letters, state, isStored } = await readLetters(openHome, FLEET_PSEUDONYM, mailboxOf(this.invitation), sent?.serial);
     const own = letters.find(({ author }) => author === this.invitation.maker);
     const isOwnNewer = own !== undefined && own.serial > (sent?.serial ?? 0);
     if (isOwnNewer) await this.#adoptOwn(own);
@@ -177,7 +177,7 @@ export class Customer {
     const letter = await openMakerLetter(this.invitation, fromHex(box));
     if (letter === null) return;
     if (this.record.bound === null) await this.save({ bound: letter.bound, secondUses: letter.secondUses });
-    if (letter.isWithdrawn && !this.isWithdrawn) await this.save({ withdrawnAtMs: this.#context.member.participant.clock.nowMs() });
+    if (letter.isWithdrawn && !this.isWithdrawn) await this.save({ withdrawnAtMs: this.#context.member.openHome.clock.nowMs() });
   }
 
   async #takeLetters(fleet: FleetRecord, guests: readonly Letter[], caller: CallContext): Promise<void> {
@@ -209,9 +209,9 @@ export class Customer {
       });
     // If a machine is not offered any more, refresh its share now.
     // The letter is only a hint: the signed listing decides whether the share has ended, and the share's invitation notifies the user.
-    for (const place of before.places)
-      if (isOffered(before, place) && !isOffered(this.record, place))
-        await invitations.handlers['invitation.list']({ shareId: place.shareId }, { ...caller, isCommand: true });
+    for (const slot of before.places)
+      if (isOffered(before, slot) && !isOffered(this.record, slot))
+        await invitations.handlers['invitation.list']({ shareId: slot.shareId }, { ...caller, isCommand: true });
   }
 
   /**
@@ -219,13 +219,13 @@ export class Customer {
    * checked. Otherwise one customer's false feeds could delay all other customers, or flood the user with notices.
    */
   async #admit(hasRead: boolean, caller: CallContext): Promise<void> {
-    const { participant, host } = this.#context.member;
-    const nowMs = participant.clock.nowMs();
+    const { openHome, host } = this.#context.member;
+    const nowMs = openHome.clock.nowMs();
     const retries = hasRead || Math.abs(nowMs - this.#retriedAtMs) >= RETRY_REFUSED_MS;
     if (retries) this.#retriedAtMs = nowMs;
     const refusals: CustomerRecord['refusals'] = {};
     let refusedFeeds = 0;
-    let hasToldRefusal = false;
+    let hasReportedRefusal = false;
     for (const offered of offeredMachines(this.record)) {
       const { fleet } = this;
       if (fleet === undefined || offered.state === 'ended' || this.hasJoined(offered)) continue;
@@ -236,8 +236,8 @@ export class Customer {
       if (refusedFeeds < this.record.machinesMax) cause = waits ? earlier : await this.#join(fleet, offered, caller);
       if (cause !== null && cause !== 'limit' && cause !== 'removed') refusedFeeds++;
       if (cause !== null) refusals[offered.share.shareId] = cause;
-      if (cause === 'removed' || cause === earlier || (cause !== null && hasToldRefusal)) continue;
-      hasToldRefusal ||= cause !== null;
+      if (cause === 'removed' || cause === earlier || (cause !== null && hasReportedRefusal)) continue;
+      hasReportedRefusal ||= cause !== null;
       const machine = machineNameOf(this.record.name, offered.name);
       host.notify('notice', {
         about: this.#about(fleet),
@@ -252,20 +252,20 @@ export class Customer {
   async #join(fleet: FleetRecord, offered: Offered, caller: CallContext): Promise<RefusalCause | null> {
     const { listingId, shareId } = offered.share;
     const known = this.placeOf(offered.name);
-    const place = known?.state === 'earlier' ? undefined : known;
-    const isHeld = place !== undefined && (await this.#isHeld(place, caller));
-    const places = this.record.places
+    const slot = known?.state === 'earlier' ? undefined : known;
+    const isHeld = slot !== undefined && (await this.#isHeld(slot, caller));
+    const slots = this.record.places
       .filter(({ state }) => state !== 'earlier')
-      .map((each) => ({ ...each, isRemoved: each.state === 'removed', isHeld: isHeld && each === place }));
-    const next = { name: known?.name ?? offered.name, listings: [...new Set([...(place?.listings ?? []), listingId])], shareId };
-    const reserve = () => this.savePlace({ ...next, state: 'free' });
+      .map((each) => ({ ...each, isRemoved: each.state === 'removed', isHeld: isHeld && each === slot }));
+    const next = { name: known?.name ?? offered.name, listings: [...new Set([...(slot?.listings ?? []), listingId])], shareId };
+    const reserve = () => this.saveSlot({ ...next, state: 'free' });
     const makeRoom = async () => {
-      if (place !== undefined && place.listings.at(-1) !== listingId) await this.#free(place, caller);
+      if (slot !== undefined && slot.listings.at(-1) !== listingId) await this.#free(slot, caller);
     };
     const refusal =
-      placeRefusal(offered, places, this.record.machinesMax) ??
+      machineSlotRefusal(offered, slots, this.record.machinesMax) ??
       (await joinMachine(this.#context, { fleet, customer: this.record, offered, makeRoom, reserve }, caller));
-    if (refusal === null) await this.savePlace({ ...next, state: 'joined' });
+    if (refusal === null) await this.saveSlot({ ...next, state: 'joined' });
     return refusal;
   }
 
@@ -273,9 +273,9 @@ export class Customer {
    * Whether a running feed still occupies the slot.
    * The share's state is checked as well as the letters, because a revoked gateway never reports that its machines have ended.
    */
-  async #isHeld(place: StoredPlace, caller: CallContext): Promise<boolean> {
-    const { state, shareId } = place;
-    if (state !== 'joined' || !isOffered(this.record, place)) return false;
+  async #isHeld(slot: MachineSlot, caller: CallContext): Promise<boolean> {
+    const { state, shareId } = slot;
+    if (state !== 'joined' || !isOffered(this.record, slot)) return false;
     const [view] = await this.#context.invitations.handlers['invitation.list']({ shareId }, { ...caller, isCommand: false });
     return view !== undefined && !isOver(view);
   }
@@ -284,20 +284,20 @@ export class Customer {
    * Frees a slot by leaving its share. The state is stored first, because `noteRemovals` would otherwise conclude from the missing
    * invitation that the maker has removed the machine.
    */
-  async #free(place: StoredPlace, caller: CallContext): Promise<void> {
-    if (place.state === 'joined') await this.savePlace({ ...place, state: 'free' });
-    await this.#context.invitations.leave(place.listings.at(-1) as Hex, caller);
+  async #free(slot: MachineSlot, caller: CallContext): Promise<void> {
+    if (slot.state === 'joined') await this.saveSlot({ ...slot, state: 'free' });
+    await this.#context.invitations.leave(slot.listings.at(-1) as Hex, caller);
   }
 
   async #write(fleet: FleetRecord, hasStrangers: boolean): Promise<void> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const letter = this.#letter(fleet);
     const named = this.record.letters.map(({ author }) => author);
     const digest = digestOf({ letter, named });
     if (digest === this.record.sent?.digest && !hasStrangers) return;
-    const box = await sealMakerLetter(participant.random, this.invitation, letter);
+    const box = await sealMakerLetter(openHome.random, this.invitation, letter);
     const send = (access: MailboxRules['access'], sentSerial: number | undefined) =>
-      sendLetter(participant, FLEET_PSEUDONYM, mailboxOf(this.invitation), box, { rules: { access, named }, sentSerial });
+      sendLetter(openHome, FLEET_PSEUDONYM, mailboxOf(this.invitation), box, { rules: { access, named }, sentSerial });
     let serial = this.record.sent?.serial;
     // Briefly restricting the mailbox to the named authors removes strangers' letters, which could take up the space that the customer's
     // next gateway needs.

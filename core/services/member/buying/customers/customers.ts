@@ -38,7 +38,7 @@ const POLL_MS = 20_000;
 const WITHDRAWAL_KEPT_MS = 90 * 86_400_000;
 
 export async function openCustomers(context: CustomerContext): Promise<Customers> {
-  return new Customers(context, await context.member.participant.records(customerDocument));
+  return new Customers(context, await context.member.openHome.records(customerDocument));
 }
 
 export class Customers implements Feature<'customer.'> {
@@ -85,9 +85,9 @@ export class Customers implements Feature<'customer.'> {
       const customer = this.#require(request);
       await customer.mutex(async () => {
         await customer.noteRemovals();
-        const place = customer.placeOf(request.machine);
-        if (place === undefined) throw shareError('MACHINE_UNKNOWN', say`The customer has no machine "${request.machine}".`);
-        if (place.state === 'removed') await customer.savePlace({ ...place, state: 'free' });
+        const slot = customer.placeOf(request.machine);
+        if (slot === undefined) throw shareError('MACHINE_UNKNOWN', say`The customer has no machine "${request.machine}".`);
+        if (slot.state === 'removed') await customer.saveSlot({ ...slot, state: 'free' });
         await customer.step(true, caller);
       });
       return describeCustomer(customer);
@@ -106,13 +106,13 @@ export class Customers implements Feature<'customer.'> {
 
   /** Runs one step for each customer. If a step fails, the others still run, and the first error is thrown at the end. */
   async #round(customers: readonly Customer[], caller: CallContext): Promise<void> {
-    const { participant } = this.#context.member;
-    const oldestMs = participant.clock.nowMs() - WITHDRAWAL_KEPT_MS;
+    const { openHome } = this.#context.member;
+    const oldestMs = openHome.clock.nowMs() - WITHDRAWAL_KEPT_MS;
     const live = customers.filter(({ fleet, record }) => fleet !== undefined && (record.withdrawnAtMs ?? Infinity) > oldestMs);
     if (live.length === 0) return;
     const known = new Map(live.map(({ mailboxId, record }) => [mailboxId, record.mailboxState]));
     const changed = new Set(
-      await changedMailboxes(participant, FLEET_PSEUDONYM, known).catch((error: unknown) => {
+      await changedMailboxes(openHome, FLEET_PSEUDONYM, known).catch((error: unknown) => {
         for (const customer of live) customer.obstacle = viewOfError(error);
         throw error;
       }),
@@ -148,15 +148,15 @@ export class Customers implements Feature<'customer.'> {
   }
 
   async #invite(request: RequestOf<'customer.invite'>, caller: CallContext): Promise<Customer> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const known = this.#find(request);
-    if (participant.pseudonyms.length === 0 || !(await hasRole(participant, entityRoles.consumer)))
+    if (openHome.pseudonyms.length === 0 || !(await hasRole(openHome, entityRoles.consumer)))
       throw shareError(
         'CUSTOMER_INVALID',
         say`Only an enrolled buyer can invite customers.`,
         say`Finish joining, or add the buyer's role.`,
       );
-    const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(participant, request.terms);
+    const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(openHome, request.terms);
     const machinesMax = request.machinesMax ?? known?.record.machinesMax ?? invitationDefaults.machinesMax;
     if (known !== undefined && !request.again) {
       if (terms !== known.record.terms && !known.isWithdrawn)
@@ -184,47 +184,47 @@ export class Customers implements Feature<'customer.'> {
     settings: Pick<CustomerRecord, 'terms' | 'machinesMax'>,
     earlier: CustomerRecord | undefined,
   ): Promise<Customer> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { tableId } = requireFleet(this.#context.subscriptions, request.name);
     const name = earlier?.name ?? request.customer;
     // Only a customer's first mailbox key is derived.
     // Later keys are random, because a restored home could otherwise issue a stolen key again.
-    const key = earlier ? toHex(participant.random.bytes(32)) : firstKeyOf(participant.keysOf(FLEET_PSEUDONYM).account, tableId, name);
+    const key = earlier ? toHex(openHome.random.bytes(32)) : firstKeyOf(openHome.keysOf(FLEET_PSEUDONYM).account, tableId, name);
     const record: CustomerRecord = {
       version: 1,
       tableId,
       name,
       number: (earlier?.number ?? 0) + 1,
       key,
-      invitedAtMs: participant.clock.nowMs(),
+      invitedAtMs: openHome.clock.nowMs(),
       withdrawnAtMs: null,
       ...settings,
       admissionId: null,
       bound: null,
       secondUses: [],
       letters: [],
-      places: earlier?.places.map((place) => (place.state === 'removed' ? place : { ...place, state: 'earlier' as const })) ?? [],
+      places: earlier?.places.map((slot) => (slot.state === 'removed' ? slot : { ...slot, state: 'earlier' as const })) ?? [],
       refusals: {},
       mailboxState: null,
       sent: null,
     };
     const customer = new Customer(this.#context, record);
-    await participant.membership.noteSeals();
-    await participant.documents.save(customerDocument(customer.invitationId), record);
+    await openHome.membership.noteSeals();
+    await openHome.documents.save(customerDocument(customer.invitationId), record);
     this.#all.push(customer);
     return customer;
   }
 
   #withdraw(customer: Customer, caller: CallContext): Promise<void> {
     return customer.mutex(async () => {
-      if (!customer.isWithdrawn) await customer.save({ withdrawnAtMs: this.#context.member.participant.clock.nowMs() });
+      if (!customer.isWithdrawn) await customer.save({ withdrawnAtMs: this.#context.member.openHome.clock.nowMs() });
       await customer.step(false, caller);
     });
   }
 
   async #writeFile(customer: Customer, { name, path, from, admission }: RequestOf<'customer.save'>): Promise<void> {
     const { member, subscriptions } = this.#context;
-    const { participant } = member;
+    const { openHome } = member;
     const { key, machinesMax, name: invitee } = customer.record;
     if (customer.isWithdrawn)
       throw shareError(
@@ -232,12 +232,12 @@ export class Customers implements Feature<'customer.'> {
         say`The invitation of ${invitee} was withdrawn.`,
         say`Issue a new invitation for this customer.`,
       );
-    requireAdmissionFits(participant, { admission });
+    requireAdmissionFits(openHome, { admission });
     requireOutsideTables(subscriptions.tables(), path);
-    const terms = customer.record.terms && (await termsText(participant, customer.record.terms));
+    const terms = customer.record.terms && (await termsText(openHome, customer.record.terms));
     const offer = { key, template: requireFleet(subscriptions, name).template, terms, machinesMax };
-    const rest = { invitee, from, admission, network: await networkTextOf(participant) };
-    const text = fleetInvitationText(signInvitation(participant.keysOf(FLEET_PSEUDONYM).account, offer, rest));
+    const rest = { invitee, from, admission, network: await networkTextOf(openHome) };
+    const text = fleetInvitationText(signInvitation(openHome.keysOf(FLEET_PSEUDONYM).account, offer, rest));
     if (admission !== undefined) await customer.save({ admissionId: admissionIdOf(admissionKeyOf(admission)) });
     await writing(path, () => writeFileAtomically(path, utf8(text)));
   }

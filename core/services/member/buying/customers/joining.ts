@@ -17,7 +17,7 @@ import { readListing } from '../../market/catalogue/read-listings.ts';
 import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
 import { invitationRecords } from '../../market/shares/accepted-invitations.ts';
 import { savePartnerName } from '../../membership/names/private-names.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Fleets } from '../fleets/fleets.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
@@ -25,7 +25,7 @@ import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import type { CustomerRecord } from './record.ts';
 
 export interface CustomerContext {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly subscriptions: Subscriptions;
   readonly invitations: Invitations;
   readonly fleets: Fleets;
@@ -78,27 +78,27 @@ export function joinMachine(context: CustomerContext, joining: Joining, caller: 
 }
 
 async function checkAndAdd(context: CustomerContext, joining: Joining, caller: CallContext): Promise<RefusalCause | null> {
-  const { participant } = context.member;
+  const { openHome } = context.member;
   const { fleet, customer, offered } = joining;
   const { author, share } = offered;
   const { terms } = customer;
   const machine = machineNameOf(customer.name, offered.name);
   // The ids of shares are public, and a copied one would displace another customer's invitation.
-  const sameId = (await invitationRecords(participant)).find((record) => record.share.shareId === share.shareId);
+  const sameId = (await invitationRecords(openHome)).find((record) => record.share.shareId === share.shareId);
   if (sameId !== undefined && sameId.share.listingId !== share.listingId) return 'unusable';
 
-  const found = await readListing(participant, linkOf(share));
+  const found = await readListing(openHome, linkOf(share));
   const refusal = listingRefusal(found, author, { template: fleet.template, terms });
   if (refusal !== null) return refusal;
 
   await joining.makeRoom();
   await context.fleets.addMachine({ name: fleet.name, machine, listing: linkOf(share), replaces: true, customer: customer.name });
   await joining.reserve();
-  await savePartnerName(participant, author, customer.name);
+  await savePartnerName(openHome, author, customer.name);
   const { title } = found.listing;
   const { periodSeconds } = fleet.template.cadence;
   const invited = { ...share, owner: author, kind: 'feed', title, price: '0', periodSeconds, terms, untilMs: null, sealed: true } as const;
-  const invitation = invitationText(invited, await networkTextOf(participant));
+  const invitation = invitationText(invited, await networkTextOf(openHome));
   await context.invitations.handlers['invitation.accept'](
     { invitation, terms: terms ?? undefined, pseudonymIndex: FLEET_PSEUDONYM },
     caller,

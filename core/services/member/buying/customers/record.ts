@@ -10,7 +10,7 @@ import { customerLetterSchema, makerLetterSchema } from '../../../../sharing/fle
 import { refusalCauses } from '../../../../sharing/fleets/limits.ts';
 import { sentSchema } from '../../market/fleet-letters.ts';
 
-const placeSchema = z.strictObject({
+const machineSlotSchema = z.strictObject({
   /** The customer's name for the machine. */
   name: z.string(),
   /** The listing ids of the machine's feeds, oldest first. `shareId` belongs to the newest feed. */
@@ -23,7 +23,7 @@ const placeSchema = z.strictObject({
    */
   state: z.enum(['joined', 'free', 'removed', 'earlier']),
 });
-export type StoredPlace = z.infer<typeof placeSchema>;
+export type MachineSlot = z.infer<typeof machineSlotSchema>;
 
 const customerSchema = z.strictObject({
   version: z.literal(1),
@@ -40,7 +40,7 @@ const customerSchema = z.strictObject({
   ...makerLetterSchema.pick({ bound: true, secondUses: true, machinesMax: true }).shape,
   /** The newest letter of the pseudonym to which the invitation is bound, and of each delegate (gateway) that writes for it. */
   letters: z.array(z.strictObject({ author: hexOfLength(20), serial: z.int(), machines: customerLetterSchema.shape.machines })),
-  places: z.array(placeSchema),
+  places: z.array(machineSlotSchema),
   /** Why machines were refused, by share id. */
   refusals: z.record(z.string(), z.enum(refusalCauses)),
   /** The mailbox's state when it was last read. Null if this home has written since. */

@@ -14,13 +14,13 @@ export function describeCustomer(customer: Customer): CustomerView {
   const offered = offeredMachines(record);
   // Known machines that the customer does not offer now.
   // They came with an earlier invitation, or the customer lost them by restoring a backup.
-  const others = record.places.filter((place) => !offered.some((machine) => nameKey(machine.name) === nameKey(place.name)));
+  const others = record.places.filter((slot) => !offered.some((machine) => nameKey(machine.name) === nameKey(slot.name)));
   const machines: CustomerMachineView[] = [
     ...offered.map((machine) => describeMachine(customer, machine)),
-    ...others.map((place) => ({
-      name: place.name,
-      machine: machineNameOf(name, place.name),
-      state: place.state === 'removed' ? ('removed' as const) : ('ended' as const),
+    ...others.map((slot) => ({
+      name: slot.name,
+      machine: machineNameOf(name, slot.name),
+      state: slot.state === 'removed' ? ('removed' as const) : ('ended' as const),
       refusal: null,
       declined: [],
       unanswered: [],
@@ -52,9 +52,9 @@ function describeMachine(customer: Customer, offered: Offered): CustomerMachineV
   const { name, answered, declined, share } = offered;
   const titles = customer.fleet?.template.columns.map(({ title }) => title) ?? [];
   const cause = customer.record.refusals[share.shareId];
-  const place = customer.placeOf(name);
+  const slot = customer.placeOf(name);
   const stateOfMachine = (): CustomerMachineView['state'] => {
-    if (place?.state === 'removed') return 'removed';
+    if (slot?.state === 'removed') return 'removed';
     if (customer.isWithdrawn || offered.state === 'ended') return 'ended';
     if (customer.hasJoined(offered)) return offered.state;
     return cause === undefined ? 'joining' : 'refused';
@@ -62,7 +62,7 @@ function describeMachine(customer: Customer, offered: Offered): CustomerMachineV
   const state = stateOfMachine();
   return {
     name,
-    machine: machineNameOf(customer.record.name, place?.name ?? name),
+    machine: machineNameOf(customer.record.name, slot?.name ?? name),
     state,
     refusal: state === 'refused' && cause !== undefined ? refusalTexts[cause] : null,
     declined: titles.filter((_, position) => declined.includes(position)),

@@ -12,7 +12,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { readTemplate, type Template, templateOf, templateText } from '../../../../sharing/listings/template.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../subscriptions/destination.ts';
@@ -27,7 +27,7 @@ import { type FleetContext, fleetSummaryView, fleetView, machineView } from './v
 type KeepOut = (fleet: string, machine: Machine, caller: CallContext) => Promise<void>;
 
 export class Fleets implements Feature<'fleet.'> {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #subscriptions: Subscriptions;
   readonly #context: FleetContext;
   readonly #keepOut: KeepOut;
@@ -102,7 +102,7 @@ export class Fleets implements Feature<'fleet.'> {
       const fleet = this.#require(name);
       if (fleet.checkColumns) return true;
       const target = { ...fleetTable(fleet, null), path: fleet.into, bucket: fleet.bucket ?? null, compact: fleet.compact ?? false };
-      const { isNew } = await withTableLock(this.#member.participant, target, (tables) => tables.deliveriesHeld(target, [], {}));
+      const { isNew } = await withTableLock(this.#member.openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
       if (isNew) await this.#save({ ...fleet, checkColumns: true }, fleet.machines);
       return isNew;
     });
@@ -128,7 +128,7 @@ export class Fleets implements Feature<'fleet.'> {
     }
     const shape = { template, tableId: tableIdOf(template), ...(request.checkColumns && { checkColumns: request.checkColumns }) };
     const destination = await this.#chooseTable(shape, { ...request, compact: request.compact ?? 'if-new' });
-    await this.#save({ version: 1, name, sinceMs: this.#member.participant.clock.nowMs(), ...shape, ...destination, machines: [] }, []);
+    await this.#save({ version: 1, name, sinceMs: this.#member.openHome.clock.nowMs(), ...shape, ...destination, machines: [] }, []);
   }
 
   async #templateOf({ name, like, template }: RequestOf<'fleet.create'>): Promise<Template> {
@@ -174,7 +174,7 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
-    if (isNewFormat(fleet)) await this.#member.participant.membership.noteAdaptedFeeds();
+    if (isNewFormat(fleet)) await this.#member.openHome.membership.noteAdaptedFeeds();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }

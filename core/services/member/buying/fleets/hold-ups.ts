@@ -6,11 +6,11 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import { openOffers, refusalOf } from '../../../../sharing/listings/buyer-rules.ts';
 import { hasPaidFor } from '../../../../sharing/listings/owner-rules.ts';
-import type { Viewed } from '../subscriptions/findings.ts';
+import type { SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import { stateOf } from '../subscriptions/snapshot.ts';
 
 /** A machine with the subscription of its present feed. */
-export interface Supplier extends Viewed {
+export interface Supplier extends SubscriptionWithSnapshot {
   readonly name: string;
 }
 
@@ -18,7 +18,7 @@ export interface Supplier extends Viewed {
 type PaidAmounts = (pseudonymIndex: number, owner: Hex) => Promise<readonly bigint[]>;
 
 /** Whether the machine has offers, and the program buys none of them. */
-function isStuck({ subscription, snapshot }: Viewed): boolean {
+function isStuck({ subscription, snapshot }: SubscriptionWithSnapshot): boolean {
   const open = openOffers(snapshot);
   const isBuying = snapshot.books.unpaidOf(subscription.subscriptionId).some(({ state }) => state === 'sold');
   return (
@@ -30,7 +30,7 @@ function isStuck({ subscription, snapshot }: Viewed): boolean {
  * Maps the name of each blocked machine to the name of the machine whose unbought offer blocks it.
  * Feeds that are shared with a confirmed partner are never blocked in this way.
  */
-export async function holdUps(machines: readonly Supplier[], paidAmounts: PaidAmounts): Promise<Map<string, string>> {
+export async function findBlockedMachines(machines: readonly Supplier[], paidAmounts: PaidAmounts): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   const byPair = Map.groupBy(machines, ({ subscription: { record } }) => `${record.pseudonymIndex} ${record.owner}`);
   for (const ofOwner of byPair.values()) {

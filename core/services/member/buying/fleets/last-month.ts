@@ -9,8 +9,8 @@ import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
-import type { Member } from '../../work/member.ts';
-import { machineFindings, type Viewed } from '../subscriptions/findings.ts';
+import type { MemberContext } from '../../work/member.ts';
+import { machineFindings, type SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import { ATTENTION_MS } from '../subscriptions/template-checks.ts';
 import { lastShownPeriod } from '../subscriptions/views.ts';
@@ -27,11 +27,11 @@ interface Counted extends Omit<LastMonth, 'findings'> {
 const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: Counted }>();
 
 /** Returns the figures of one machine. `viewed` holds the machine's subscriptions with their snapshots, newest first. */
-export async function lastMonthOf(member: Member, viewed: readonly Viewed[]): Promise<LastMonth> {
+export async function summarizeLastMonth(member: MemberContext, viewed: readonly SubscriptionWithSnapshot[]): Promise<LastMonth> {
   const [newest] = viewed;
   if (newest === undefined) return { deliveredPercent: null, metTemplate: null, findings: [], lastArrivalMs: null };
-  const nowMs = Math.max(1000 * newest.snapshot.nowSeconds, member.participant.clock.nowMs());
-  const inputs = [periodAt(newest.snapshot.subscribed.cadence, nowMs), lastShownPeriod(newest.snapshot), ...viewed.map(stampOf)].join();
+  const nowMs = Math.max(1000 * newest.snapshot.nowSeconds, member.openHome.clock.nowMs());
+  const inputs = [periodAt(newest.snapshot.subscribed.cadence, nowMs), lastShownPeriod(newest.snapshot), ...viewed.map(cacheKeyOf)].join();
   const known = cache.get(newest.subscription);
   const counted = known?.inputs === inputs ? known.counted : await count(member, newest, viewed, nowMs);
   cache.set(newest.subscription, { inputs, counted });
@@ -44,7 +44,7 @@ export async function lastMonthOf(member: Member, viewed: readonly Viewed[]): Pr
   return { ...figures, findings: latest.map((finding) => ({ ...finding, needsAttention: needsAttention(finding) })) };
 }
 
-function stampOf({ subscription: { versions, checks }, snapshot: { subscribed, books } }: Viewed): string {
+function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed, books } }: SubscriptionWithSnapshot): string {
   const { calendar } = versions;
   const checked = Object.values(checks.results?.periods ?? {}).map(({ size }) => size);
   return [
@@ -59,7 +59,12 @@ function stampOf({ subscription: { versions, checks }, snapshot: { subscribed, b
   ].join();
 }
 
-async function count(member: Member, newest: Viewed, viewed: readonly Viewed[], nowMs: number): Promise<Counted> {
+async function count(
+  member: MemberContext,
+  newest: SubscriptionWithSnapshot,
+  viewed: readonly SubscriptionWithSnapshot[],
+  nowMs: number,
+): Promise<Counted> {
   const { cadence } = newest.snapshot.subscribed;
   const first = periodAt(cadence, nowMs - DAYS * DAY_MS);
   const now = periodAt(cadence, nowMs);
@@ -77,7 +82,12 @@ async function count(member: Member, newest: Viewed, viewed: readonly Viewed[], 
 }
 
 /** Returns the percentage of the expected periods that were delivered. */
-function deliveredPercent({ subscription, snapshot }: Viewed, viewed: readonly Viewed[], since: number, now: number): number | null {
+function deliveredPercent(
+  { subscription, snapshot }: SubscriptionWithSnapshot,
+  viewed: readonly SubscriptionWithSnapshot[],
+  since: number,
+  now: number,
+): number | null {
   const { cadence } = snapshot.subscribed;
   const timetable = { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) };
   const all = viewed.map((each) => each.snapshot);
@@ -97,8 +107,8 @@ function deliveredPercent({ subscription, snapshot }: Viewed, viewed: readonly V
  * Returns when the newest delivery arrived.
  * The time of its payment on the chain is used, because the program pays as soon as it has checked a delivery.
  */
-async function lastArrivalMs({ participant }: Member, viewed: readonly Viewed[]): Promise<number | null> {
+async function lastArrivalMs({ openHome }: MemberContext, viewed: readonly SubscriptionWithSnapshot[]): Promise<number | null> {
   const latest = viewed.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
-  const paidSeconds = await participant.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));
+  const paidSeconds = await openHome.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));
   return paidSeconds.length === 0 ? null : 1000 * Math.max(...paidSeconds.map(Number));
 }

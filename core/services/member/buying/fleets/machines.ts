@@ -14,13 +14,13 @@ import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { targetOf } from '../subscriptions/destination.ts';
 import { type FleetRecord, listingsOf, type Machine } from '../subscriptions/fleet-records.ts';
 import { requireFit, suppliedColumns } from '../subscriptions/fleet-rules.ts';
-import { holdsFeed } from '../subscriptions/snapshot.ts';
+import { isActiveSubscription } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 
@@ -51,16 +51,16 @@ export function subscriptionsOf(subscriptions: Subscriptions, machine: Machine):
 }
 
 async function findActive(subscriptions: readonly Subscription[]): Promise<Subscription | undefined> {
-  for (const subscription of subscriptions) if (holdsFeed(await subscription.snapshot())) return subscription;
+  for (const subscription of subscriptions) if (isActiveSubscription(await subscription.snapshot())) return subscription;
   return undefined;
 }
 
 /** Returns the version of a feed that this home buys, or otherwise the newest. A subscribed feed needs no link, even if it is unlisted. */
-export async function readFeed({ participant }: Member, { all }: Subscriptions, idOrLink: string) {
+export async function readFeed({ openHome }: MemberContext, { all }: Subscriptions, idOrLink: string) {
   const wanted = listingNameIn(idOrLink)?.listingId;
   const subscribed = all.filter(({ listingId }) => listingId === wanted);
   const buying = await findActive(subscribed);
-  const { listing, owner } = buying?.record ?? (await readListing(participant, subscribed[0]?.versions.link ?? idOrLink));
+  const { listing, owner } = buying?.record ?? (await readListing(openHome, subscribed[0]?.versions.link ?? idOrLink));
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`);
   return { listing, owner, subscribed, buying };
 }
@@ -69,10 +69,10 @@ export async function readFeed({ participant }: Member, { all }: Subscriptions, 
  * Throws if the fleet's table already holds this feed under another machine name.
  * This can happen because a fleet that is created again continues its old table. If the table is unreadable, only a warning is returned.
  */
-async function compareWithTable({ participant }: Member, target: GrowingTarget) {
+async function compareWithTable({ openHome }: MemberContext, target: GrowingTarget) {
   let holdings: Holdings;
   try {
-    holdings = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, [], {}));
+    holdings = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
   } catch (error) {
     if (!isAppError(error)) throw error;
     return {
@@ -96,15 +96,15 @@ async function lastPaidOf(subscriptions: readonly Subscription[]): Promise<numbe
 }
 
 /** Returns the machine to store, if its feed may join. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
-export async function checkMachine(member: Member, subscriptions: Subscriptions, request: MachineChoice) {
+export async function checkMachine(member: MemberContext, subscriptions: Subscriptions, request: MachineChoice) {
   const fleet = requireFleet(subscriptions, request.name);
   const { listing, owner, subscribed, buying } = await readFeed(member, subscriptions, request.listing);
   const { listingId, title } = listing;
   const known = findByName(fleet.machines, request.machine);
-  const place = subscriptions.fleets.destinationOf(listingId)?.fleet;
+  const currentFleet = subscriptions.fleets.destinationOf(listingId)?.fleet;
 
-  if (place !== undefined && (place.name !== fleet.name || place.machine !== known?.name))
-    throw cannotBuy('MACHINE_EXISTS', say`This feed is the machine "${place.machine}" of the fleet "${place.name}" already.`);
+  if (currentFleet !== undefined && (currentFleet.name !== fleet.name || currentFleet.machine !== known?.name))
+    throw cannotBuy('MACHINE_EXISTS', say`This feed is the machine "${currentFleet.machine}" of the fleet "${currentFleet.name}" already.`);
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
   const isKnownFeed = known?.listingId === listingId;
@@ -116,7 +116,7 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
     listing,
     buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`,
   );
-  if (request.ownerName !== undefined) await requireOwnerName(member.participant, owner, request);
+  if (request.ownerName !== undefined) await requireOwnerName(member.openHome, owner, request);
 
   const warnings: Sentence[] = [];
   if (known !== undefined && !isKnownFeed) {
@@ -129,7 +129,7 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
     if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);
   }
 
-  const ownTables = place === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
+  const ownTables = currentFleet === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
   for (const into of new Set(ownTables))
     warnings.push(say`The table ${into} stays, but gets no further deliveries. They go to the fleet's table.`);
   const further = listing.columns.slice(1 + suppliedColumns(fleet.template, listing).length).map((column) => column.title);

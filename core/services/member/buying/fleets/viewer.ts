@@ -8,7 +8,7 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { Template } from '../../../../sharing/listings/template.ts';
 import { promisedRange } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { Viewed } from '../subscriptions/findings.ts';
+import type { SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { misfitIn } from '../subscriptions/fleet-rules.ts';
 import { deliveredChunks } from '../subscriptions/viewer.ts';
@@ -17,8 +17,12 @@ import { deliveredChunks } from '../subscriptions/viewer.ts';
  * `viewed` holds the machine's subscriptions, newest first.
  * If several have received the same period, the oldest subscription supplies it, as in an export.
  */
-export function machineViewer(participant: ReadingHome, { template, tableId }: FleetRecord, viewed: readonly Viewed[]): Viewer {
-  const { folders } = participant;
+export function machineViewer(
+  openHome: ReadingHome,
+  { template, tableId }: FleetRecord,
+  viewed: readonly SubscriptionWithSnapshot[],
+): Viewer {
+  const { folders } = openHome;
   const listings: Listing[] = [];
   const byPeriod = new Map<number, Chunk>();
   for (const { subscription, snapshot } of viewed) {
@@ -27,7 +31,7 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
     listings.push(listing);
     const summaries = folders.periodSummaries('received', listing.listingId);
     // Omit the periods that the fleet's table refuses, such as those bought under weaker conditions than the template's.
-    const accepted = deliveredChunks(participant, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
+    const accepted = deliveredChunks(openHome, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
     for (const chunk of accepted) byPeriod.set(chunk.number, { ...chunk, summaries });
   }
 
@@ -46,10 +50,10 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
  * If the machine's feeds promise different intervals between readings, the series has no promised interval, and the viewer measures it.
  */
 function templateSeries({ columns, promise, cadence }: Template, listings: readonly Listing[]): Series[] {
-  return columns.map(({ kind, title, unit, intervalMs }, place) => {
-    const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[place] ?? intervalMs));
+  return columns.map(({ kind, title, unit, intervalMs }, index) => {
+    const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[index] ?? intervalMs));
     return {
-      id: String(place + 1),
+      id: String(index + 1),
       kind,
       title,
       unit,

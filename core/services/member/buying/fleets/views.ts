@@ -13,21 +13,21 @@ import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
 import { conversionsOf } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Invitations } from '../invitations/invitations.ts';
-import type { Viewed } from '../subscriptions/findings.ts';
+import type { SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { absentIn } from '../subscriptions/fleet-rules.ts';
 import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
-import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
+import { isActiveSubscription, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { settledSnapshot } from '../subscriptions/views.ts';
-import { holdUps } from './hold-ups.ts';
-import { lastMonthOf } from './last-month.ts';
+import { findBlockedMachines } from './hold-ups.ts';
+import { summarizeLastMonth } from './last-month.ts';
 import { subscriptionsOf } from './machines.ts';
 
 export interface FleetContext {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly subscriptions: Subscriptions;
   readonly invitations: Invitations;
 }
@@ -65,9 +65,9 @@ export async function fleetSummaryView(context: FleetContext, fleet: FleetRecord
 
 export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
   return withIndex(context, async () => {
-    const readings = await readMachines(context, fleet);
-    const heldUp = await heldUpMachines(context, readings);
-    const machines = await Promise.all(readings.map((reading) => describeMachine(context, reading, heldUp.get(reading.machine.name))));
+    const statuses = await readMachines(context, fleet);
+    const heldUp = await heldUpMachines(context, statuses);
+    const machines = await Promise.all(statuses.map((status) => describeMachine(context, status, heldUp.get(status.machine.name))));
     return {
       ...summaryOf(fleet, machines),
       template: fleet.template,
@@ -84,7 +84,7 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
 }
 
 function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): Promise<View> {
-  const { index } = member.participant;
+  const { index } = member.openHome;
   const readAll = async () => {
     // Update the chain index first. This wakes the subscriptions that new blocks affect.
     await index.revision();
@@ -93,14 +93,14 @@ function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): P
   return index.reading(readAll, { orOld: true });
 }
 
-function readMachines(context: FleetContext, fleet: FleetRecord): Promise<MachineReading[]> {
+function readMachines(context: FleetContext, fleet: FleetRecord): Promise<MachineStatus[]> {
   return Promise.all(fleet.machines.map((machine) => readMachine(context, machine)));
 }
 
-function heldUpMachines({ member }: FleetContext, readings: readonly MachineReading[]): Promise<Map<string, string>> {
-  const { index, keysOf } = member.participant;
-  const suppliers = readings.flatMap(({ machine, current }) => (current === undefined ? [] : { ...current, name: machine.name }));
-  return holdUps(suppliers, (pseudonymIndex, owner) => {
+function heldUpMachines({ member }: FleetContext, statuses: readonly MachineStatus[]): Promise<Map<string, string>> {
+  const { index, keysOf } = member.openHome;
+  const suppliers = statuses.flatMap(({ machine, current }) => (current === undefined ? [] : { ...current, name: machine.name }));
+  return findBlockedMachines(suppliers, (pseudonymIndex, owner) => {
     const from = [keysOf(pseudonymIndex).account.address];
     return index.read((tables) => tables.dailyPayments({ from, to: [owner], kind: 'price' }).map(({ wei }) => wei));
   });
@@ -125,15 +125,15 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
   };
 }
 
-type MachineReading = Awaited<ReturnType<typeof readMachine>>;
+type MachineStatus = Awaited<ReturnType<typeof readMachine>>;
 
 /** Reads what a fleet's summary needs. `current` has the newest subscription of the machine's present feed. */
 async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const resting = all.map((subscription) => restingState(member, subscription));
-  const viewed: (Viewed & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
-  for (const [place, subscription] of all.entries())
-    viewed.push({ subscription, ...(resting[place] ?? (await settledSnapshot(subscription, { waits: false }))) });
+  const viewed: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
+  for (const [index, subscription] of all.entries())
+    viewed.push({ subscription, ...(resting[index] ?? (await settledSnapshot(subscription, { waits: false }))) });
   const snapshots = viewed.map(({ snapshot }) => snapshot);
   const error = viewed.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
@@ -141,14 +141,14 @@ async function readMachine({ member, subscriptions }: FleetContext, machine: Mac
   const health = current
     ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription))))
     : unsubscribed;
-  const month = await lastMonthOf(member, viewed);
+  const month = await summarizeLastMonth(member, viewed);
   const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
   const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
   return { machine, current, snapshots, error, health, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };
 }
 
-async function describeMachine(context: FleetContext, reading: MachineReading, heldUpBy?: string): Promise<FleetMachineView> {
-  const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = reading;
+async function describeMachine(context: FleetContext, status: MachineStatus, heldUpBy?: string): Promise<FleetMachineView> {
+  const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = status;
   const { name, listingId, title, owner, customer = null } = machine;
   const common = {
     name,
@@ -173,8 +173,8 @@ async function describeMachine(context: FleetContext, reading: MachineReading, h
   const budget = limitsOf(snapshot).budget ?? 0n;
   const left = budget - books.paidWei(subscriptionId) + uncountedWei(snapshot);
   // Show no partner code for an invited customer's machine, because that customer has compared the maker's code instead.
-  const hasCode = customer === null && holdsFeed(snapshot);
-  const isPaying = !snapshot.subscribed.isFree && holdsFeed(snapshot);
+  const hasCode = customer === null && isActiveSubscription(snapshot);
+  const isPaying = !snapshot.subscribed.isFree && isActiveSubscription(snapshot);
   return {
     ...common,
     title: record.listing.title,
@@ -182,7 +182,7 @@ async function describeMachine(context: FleetContext, reading: MachineReading, h
     state: stateOf(snapshot),
     code: hasCode && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
     sealedCode: hasCode ? context.invitations.sealedCodeOf(subscriptionId) : null,
-    readers: await readersFor(context.member.participant, subscriptionId, record.listing),
+    readers: await readersFor(context.member.openHome, subscriptionId, record.listing),
     absentColumns: record.fleet === undefined ? [] : absentIn(record.fleet.template, record.listing),
     conversions: conversionsOf(record.listing).map(({ title: column, from }) => ({ title: column, from })),
     budget: isPaying ? String(budget) : null,

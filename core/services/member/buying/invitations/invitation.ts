@@ -45,7 +45,7 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { enrolIfApproved } from '../../membership/identity/renewal.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import { awaitsApproval } from '../orders/order.ts';
 import type { Orders } from '../orders/orders.ts';
 import { exportReceived } from '../purchases/purchases.ts';
@@ -69,7 +69,7 @@ export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', '
 export class Invitation {
   record: InvitationRecord;
   readonly task: Task;
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #buying: Buying;
   #readAtMs = 0;
   #readVersion = 0;
@@ -81,7 +81,7 @@ export class Invitation {
    */
   #code: string | undefined;
 
-  constructor(member: Member, buying: Buying, record: InvitationRecord) {
+  constructor(member: MemberContext, buying: Buying, record: InvitationRecord) {
     this.#member = member;
     this.#buying = buying;
     this.record = record;
@@ -94,7 +94,7 @@ export class Invitation {
   }
 
   get buyer(): Hex {
-    return this.#member.participant.keysOf(this.record.pseudonymIndex).account.address;
+    return this.#member.openHome.keysOf(this.record.pseudonymIndex).account.address;
   }
 
   get code(): string {
@@ -121,28 +121,28 @@ export class Invitation {
   /** Stores a change to the invitation's record. The caller must hold the task's mutex. */
   async save(change: Partial<InvitationRecord>): Promise<void> {
     const record = { ...this.record, ...change };
-    await this.#member.participant.documents.save(invitationDocument(record.share.shareId), record);
+    await this.#member.openHome.documents.save(invitationDocument(record.share.shareId), record);
     this.record = record;
     this.#code = undefined;
     this.#member.changed('shares');
   }
 
   async view(): Promise<InvitationView> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { share, askedWith, savedAs, destination, isEnded } = this.record;
     const { shareId, kind, title, price, fromMs, untilMs, owner } = share;
-    const { offer = null, refusal = null, ...progress } = await participant.index.reading(() => this.#progress(), { orOld: true });
+    const { offer = null, refusal = null, ...progress } = await openHome.index.reading(() => this.#progress(), { orOld: true });
     const isConfirmed = this.record.isConfirmed === true || offer !== null || (progress.delivered ?? 0) > 0;
     const obstacle = this.task.blockingError ?? progress.obstacle ?? null;
     const isRunning = askedWith !== null && !isEnded && !isOver(progress);
     const isTaken = this.record.hasOtherPartner === true && !isConfirmed && !isEnded;
     const outcome = isEnded ? null : (progress.delivery ?? null);
     const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
-    const [name = null] = await confirmedNames(participant, { addresses: [owner] });
+    const [name = null] = await confirmedNames(openHome, { addresses: [owner] });
 
     return {
       shareId,
-      inDelegate: participant.delegate !== undefined,
+      inDelegate: openHome.delegate !== undefined,
       listingId: share.listingId,
       kind,
       title,
@@ -151,9 +151,9 @@ export class Invitation {
       fromMs,
       untilMs,
       owner: { address: owner, name },
-      ownerLabel: await privateLabel(participant, owner),
+      ownerLabel: await privateLabel(openHome, owner),
       sealed: share.sealed === true,
-      readers: await readersOf(participant, this.record, progress.price ?? price),
+      readers: await readersOf(openHome, this.record, progress.price ?? price),
       terms: termsView(share.terms),
       code: askedWith && this.code,
       offerId: null,
@@ -170,15 +170,15 @@ export class Invitation {
   }
 
   #delivery(facts: Omit<PartnerFacts, 'isOffline' | 'health'>, price: string): Promise<ShareDeliveryView> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const subscription = this.#subscription;
     return whileOnline(async () => {
-      const health = subscription && (await subscriptionSubject(this.#member, subscription).examine(participant.clock.nowMs()));
+      const health = subscription && (await subscriptionSubject(this.#member, subscription).examine(openHome.clock.nowMs()));
       return partnerDelivery(
-        { ...facts, health: health ?? null, isOffline: participant.connection.view().chain.state !== 'working' },
+        { ...facts, health: health ?? null, isOffline: openHome.connection.view().chain.state !== 'working' },
         {
-          owner: () => shortageOf(participant, 'owner', this.record.share.owner, price),
-          partner: () => shortageOf(participant, 'partner', this.buyer, price),
+          owner: () => shortageOf(openHome, 'owner', this.record.share.owner, price),
+          partner: () => shortageOf(openHome, 'partner', this.buyer, price),
         },
       );
     }, unknown);
@@ -186,10 +186,10 @@ export class Invitation {
 
   /** Does the pending work. Returns the milliseconds until the next round, or null once the owner has ended the share. */
   async round(caller: CallContext): Promise<number | null> {
-    const { participant, changed, throttles } = this.#member;
+    const { openHome, changed, throttles } = this.#member;
     if (!(await this.#isMember())) return PAUSE_MS.joining;
 
-    const isStale = Math.abs(participant.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
+    const isStale = Math.abs(openHome.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
     if (caller.isCommand || this.record.askedWith === null) await this.refresh();
     else if (isStale) await throttles.listings(caller.signal, () => this.refresh());
     if (this.record.isEnded) await this.stop(caller);
@@ -212,11 +212,11 @@ export class Invitation {
 
   /** Updates the record from the owner's signed listing, which overrules the invitation file. The caller must hold the task's mutex. */
   async refresh(): Promise<void> {
-    const { participant, host } = this.#member;
+    const { openHome, host } = this.#member;
     const { share, isEnded } = this.record;
-    if (isEnded || participant.pseudonyms.length === 0) return;
-    const { listing, owner } = await readListing(participant, linkOf(share));
-    this.#readAtMs = participant.clock.nowMs();
+    if (isEnded || openHome.pseudonyms.length === 0) return;
+    const { listing, owner } = await readListing(openHome, linkOf(share));
+    this.#readAtMs = openHome.clock.nowMs();
     this.#readVersion = listing.version;
     const isSameKind = share.kind === 'dataset' ? listing.feed === null : listing.feed?.cadence.periodSeconds === share.periodSeconds;
     if (!listing.partnersOnly || owner !== share.owner || !isSameKind || listing.sealedData !== share.sealed)
@@ -242,7 +242,7 @@ export class Invitation {
     }
 
     await this.save({ isEnded: true });
-    const name = (await privateLabel(participant, owner)) ?? say`The owner`;
+    const name = (await privateLabel(openHome, owner)) ?? say`The owner`;
     host.notify('notice', {
       about: this.#about,
       title: say`${name} has ended the share "${title}"`,
@@ -287,8 +287,8 @@ export class Invitation {
    * A one-off command tries to enrol the first pseudonym here, while a long-running program has a separate task for that.
    */
   async #isMember(): Promise<boolean> {
-    const { participant } = this.#member;
-    if (participant.pseudonyms.length > 0) return true;
+    const { openHome } = this.#member;
+    if (openHome.pseudonyms.length > 0) return true;
     return !this.task.isActive && (await enrolIfApproved(this.#member));
   }
 
@@ -299,7 +299,7 @@ export class Invitation {
 
   /** Returns what the home lacks before it can order or subscribe, or `waiting` if it lacks nothing. */
   async #readiness(): Promise<InvitationView['state']> {
-    const { pseudonyms, chain, applied } = this.#member.participant;
+    const { pseudonyms, chain, applied } = this.#member.openHome;
     const { share, consent, viaDelegate } = this.record;
     if (pseudonyms.length === 0) return 'joining';
     const roles = (await whileOnline(() => chain.entity(this.buyer), null))?.roles ?? applied.roles;
@@ -378,7 +378,7 @@ export class Invitation {
     const path = format === undefined ? join(into, `${name}.csv`) : into;
     await writing(path, () => mkdir(dirname(path), { recursive: true }));
     const target = { path, format: format ?? 'csv', replaces: false, forPeople: true };
-    await exportReceived(this.#member.participant, offerId, target, { signal });
+    await exportReceived(this.#member.openHome, offerId, target, { signal });
     await this.save({ savedAs: path });
   }
 }

@@ -28,25 +28,25 @@ import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
 
 type Acceptance = RequestOf<'invitation.accept'>;
 type Consent = InvitationRecord['consent'];
 
-export async function openInvitations(member: Member, buying: Buying): Promise<Invitations> {
-  return new Invitations(member, buying, await invitationRecords(member.participant));
+export async function openInvitations(member: MemberContext, buying: Buying): Promise<Invitations> {
+  return new Invitations(member, buying, await invitationRecords(member.openHome));
 }
 
 export class Invitations implements Feature<'invitation.'> {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #buying: Buying;
   /** Newest first. */
   #all: readonly Invitation[];
   readonly #mutex = createQueue();
   #hasBegun = false;
 
-  constructor(member: Member, buying: Buying, records: readonly InvitationRecord[]) {
+  constructor(member: MemberContext, buying: Buying, records: readonly InvitationRecord[]) {
     this.#member = member;
     this.#buying = buying;
     this.#all = records.map((record) => new Invitation(member, buying, record));
@@ -74,7 +74,7 @@ export class Invitations implements Feature<'invitation.'> {
 
   begin(): void {
     this.#hasBegun = true;
-    this.#member.participant.index.onChange((changes) => {
+    this.#member.openHome.index.onChange((changes) => {
       for (const invitation of this.#all)
         if (invitation.task.blockingError === null && invitation.isAffectedBy(changes)) invitation.task.wake();
     });
@@ -163,9 +163,9 @@ export class Invitations implements Feature<'invitation.'> {
       isEnded: false,
     };
 
-    await this.#member.participant.membership.noteShares();
-    if (share.sealed) await this.#member.participant.membership.noteSeals();
-    await saveSenderName(this.#member.participant, share.owner, readInvitation(request.invitation).from ?? '');
+    await this.#member.openHome.membership.noteShares();
+    if (share.sealed) await this.#member.openHome.membership.noteSeals();
+    await saveSenderName(this.#member.openHome, share.owner, readInvitation(request.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
@@ -208,9 +208,9 @@ export class Invitations implements Feature<'invitation.'> {
   }
 
   #readShare({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
-    const { pseudonyms, keysOf } = this.#member.participant;
+    const { pseudonyms, keysOf } = this.#member.openHome;
     const { share, network: text } = readInvitation(invitation);
-    requireSameNetwork(this.#member.participant, text);
+    requireSameNetwork(this.#member.openHome, text);
 
     if (pseudonyms.some(({ address }) => address === share.owner))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your partner.`);
@@ -234,7 +234,7 @@ export class Invitations implements Feature<'invitation.'> {
    */
   async #requireOwnMandate({ key, mandate }: InvitedShare): Promise<void> {
     if (mandate === undefined) return;
-    const { documents, delegate } = this.#member.participant;
+    const { documents, delegate } = this.#member.openHome;
     // A delegate created by version 0.1.0 knows only its payout address, which by default is the pseudonym that funds it.
     const [funder = delegate?.payout] = await predecessorsIn(documents);
     if (principalOf(key, mandate.delegate, mandate.signature) === funder) return;
@@ -250,12 +250,12 @@ export class Invitations implements Feature<'invitation.'> {
    * The pseudonym that funds the delegate signs, because the delegate knows no other pseudonym of the member.
    */
   async #handOver({ share, consent, destination }: InvitationRecord, delegate: Hex) {
-    const { participant } = this.#member;
-    const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
+    const { openHome } = this.#member;
+    const record = (await delegatesIn(openHome.documents)).find(({ address, state }) => address === delegate && state === 'working');
     if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
-    const signature = signMandate(participant.keysOf(record.pseudonymIndex).account, share.key, delegate);
-    const from = (await unconfirmedNames(participant)).get(share.owner);
-    const invitation = invitationText({ ...share, mandate: { delegate, signature } }, await networkTextOf(participant), { from });
+    const signature = signMandate(openHome.keysOf(record.pseudonymIndex).account, share.key, delegate);
+    const from = (await unconfirmedNames(openHome)).get(share.owner);
+    const invitation = invitationText({ ...share, mandate: { delegate, signature } }, await networkTextOf(openHome), { from });
     return { invitation, ...consent, ...destination };
   }
 
@@ -266,7 +266,7 @@ export class Invitations implements Feature<'invitation.'> {
       task.pause();
     });
     await task.stop();
-    await this.#member.participant.documents.remove(invitationDocument(record.share.shareId));
+    await this.#member.openHome.documents.remove(invitationDocument(record.share.shareId));
     this.#all = this.#all.filter((other) => other !== invitation);
     this.#member.changed('shares');
   }

@@ -20,7 +20,7 @@ import type { TradingHome } from '../../home/ports.ts';
 import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 
 type Accepted = z.infer<typeof acceptedListing>;
 
@@ -28,12 +28,12 @@ type Accepted = z.infer<typeof acceptedListing>;
  * Returns the current listing if it is still on sale and matches what the user has accepted.
  * @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE`, `OWNER_NAME_DIFFERS`
  */
-export async function readAcceptedListing(member: Member, accepted: Accepted, signal: AbortSignal): Promise<KnownListing> {
-  const { participant } = member;
-  requireUpgraded(participant);
+export async function readAcceptedListing(member: MemberContext, accepted: Accepted, signal: AbortSignal): Promise<KnownListing> {
+  const { openHome } = member;
+  requireUpgraded(openHome);
   await renewFirst(member, signal);
-  await participant.membership.requireLive(accepted.pseudonymIndex, 'consumer');
-  const known = await readListing(participant, accepted.listing);
+  await openHome.membership.requireLive(accepted.pseudonymIndex, 'consumer');
+  const known = await readListing(openHome, accepted.listing);
   const { ended, version, price, terms } = known.listing;
   if (ended || (await isRevoked(member, known.owner)))
     throw new AppError('LISTING_ENDED', {
@@ -45,7 +45,7 @@ export async function readAcceptedListing(member: Member, accepted: Accepted, si
   if (accepted.price !== undefined && accepted.price !== price)
     throw listingChanged(say`The listing costs ${inCoins(price)} coins, but you accepted ${inCoins(accepted.price)}.`);
   const readVersion = accepted.version ?? version;
-  const previous = readVersion === version - 1 ? (await readListing(participant, accepted.listing, readVersion)).listing : undefined;
+  const previous = readVersion === version - 1 ? (await readListing(openHome, accepted.listing, readVersion)).listing : undefined;
   const isAsRead = readVersion === version || (previous !== undefined && keepsVersion(previous, known.listing));
   if (!isAsRead) throw listingChanged(say`The owner has changed this listing since you read it.`);
 
@@ -59,7 +59,7 @@ export async function readAcceptedListing(member: Member, accepted: Accepted, si
       },
       { data: { terms } },
     );
-  if (accepted.ownerName !== undefined) await requireOwnerName(participant, known.owner, accepted);
+  if (accepted.ownerName !== undefined) await requireOwnerName(openHome, known.owner, accepted);
   return known;
 }
 
@@ -74,12 +74,12 @@ function listingChanged(what: Sentence): AppError {
 }
 
 /** Stores the buyer's agreement to a listing's terms of use, if it has any. */
-export async function agreeToListing(participant: TradingHome, { listingId, terms }: Listing): Promise<void> {
-  if (terms !== null) await agreeToTerms(participant, listingId.slice(2), terms);
+export async function agreeToListing(openHome: TradingHome, { listingId, terms }: Listing): Promise<void> {
+  if (terms !== null) await agreeToTerms(openHome, listingId.slice(2), terms);
 }
 
-export async function isRevoked({ participant }: Member, owner: Hex): Promise<boolean> {
-  return (await participant.chain.entity(owner))?.revoked === true;
+export async function isRevoked({ openHome }: MemberContext, owner: Hex): Promise<boolean> {
+  return (await openHome.chain.entity(owner))?.revoked === true;
 }
 
 /**

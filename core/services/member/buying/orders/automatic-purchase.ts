@@ -14,7 +14,7 @@ import type { SealedFor } from '../../../../sharing/seal/purpose.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
@@ -26,13 +26,13 @@ import { isReceivedFor } from '../purchases/sealed-purchase.ts';
  * It throws `RULE_OBJECTS` if `refusal` gives a reason, and otherwise returns the nonce to sign with.
  */
 export function signingGuard(
-  { participant }: Member,
+  { openHome }: MemberContext,
   account: Hex,
   signal: AbortSignal,
   refusal: () => Promise<LocalizedText | null>,
 ): Guard {
   return async () => {
-    const nonce = await finalNonce(participant.index, account, signal);
+    const nonce = await finalNonce(openHome.index, account, signal);
     const what = await refusal();
     if (what === null) return nonce;
     throw new AppError('RULE_OBJECTS', { what, consequence: 'Nothing was sent.', remedy: 'You need not do anything.' });
@@ -51,7 +51,7 @@ export function ignoreRefusal(error: unknown): void {
  * Receives and checks a purchase, and confirms it if it passes.
  * An offer that is still open is bought only if a `rule` is given and allows it.
  */
-export function runPurchase({ agenda }: Member, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
+export function runPurchase({ agenda }: MemberContext, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
   // `isCommand` makes the agenda throw every error, and drop a failed job unless money is locked.
   return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
 }
@@ -71,16 +71,16 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
  * Fetches the data of a paid purchase that this home lacks.
  * This happens if another computer bought it, or if it failed the check here and the judges found it correct (rule B12).
  */
-export async function fetchPaid(member: Member, offerId: string, caller: Caller): Promise<void> {
-  const { participant } = member;
-  const stored = () => loadPurchase(participant, offerId);
-  if (hasPassedCheck(await stored()) || !(await isStillServed(participant, offerId))) return;
+export async function fetchPaid(member: MemberContext, offerId: string, caller: Caller): Promise<void> {
+  const { openHome } = member;
+  const stored = () => loadPurchase(openHome, offerId);
+  if (hasPassedCheck(await stored()) || !(await isStillServed(openHome, offerId))) return;
   await member.throttles.purchases(caller.signal, async () => {
     await saveUsedNonces(member, offerId, caller.signal);
     if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
     const work = await stored();
     // Remove the purchase's record to restart it. Its other documents, such as the owner's name at payment, must stay.
-    if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
+    if (work?.state === 'ended' && !work.received) await openHome.documents.remove(boughtDocument(offerId));
     await runPurchase(member, offerId, caller);
   });
 }
@@ -89,7 +89,7 @@ export async function fetchPaid(member: Member, offerId: string, caller: Caller)
  * Records the transaction nonces that another computer has used for this account.
  * If the network is restored from a backup, this home must use up those nonces too (rule L4).
  */
-async function saveUsedNonces({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
+async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberContext, offerId: string, signal: AbortSignal): Promise<void> {
   const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
   if (offer === null) return;
   const next = await finalNonce(index, offer.buyer, signal);
@@ -103,15 +103,15 @@ export const notFromOwner = say`The data fails its check: the owner has not seal
  * its sale was lost in a restore of the network). For sealed data, this also checks that the owner signed it for `sealedFor`, because a
  * forged chain could present any earlier purchase as this delivery.
  */
-export async function whyAbsent(participant: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
-  const work = await loadPurchase(participant, offerId);
+export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
+  const work = await loadPurchase(openHome, offerId);
   // A purchase that is repeated after a restore starts its record again, but the earlier data stays usable.
-  if (hasPassedCheck(work) || (await isKept(participant, offerId))) {
-    if (!hasReceived(participant, offerId)) return say`The data of this purchase is deleted from this computer.`;
-    return sealedFor === null || (await isReceivedFor(participant, offerId, sealedFor)) ? null : notFromOwner;
+  if (hasPassedCheck(work) || (await isKept(openHome, offerId))) {
+    if (!hasReceived(openHome, offerId)) return say`The data of this purchase is deleted from this computer.`;
+    return sealedFor === null || (await isReceivedFor(openHome, offerId, sealedFor)) ? null : notFromOwner;
   }
   if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The judges found the data correct, but it fails its check here.`;
-  return (await participant.index.reading(() => isStillServed(participant, offerId)))
+  return (await openHome.index.reading(() => isStillServed(openHome, offerId)))
     ? say`The data is not on this computer.`
     : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;
 }

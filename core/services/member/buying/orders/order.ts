@@ -22,7 +22,7 @@ import type { Task } from '../../../scheduler/task.ts';
 import { confirmationFor } from '../../market/shares/accepted-invitations.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
 import { otherPartner } from '../../work/health/rules.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
@@ -39,10 +39,10 @@ const meansLostOffer = (code: ErrorCode) => code === 'OFFER_DATA_GONE' || code =
 export class Order {
   record: OrderRecord;
   readonly task: Task;
-  readonly #member: Member;
+  readonly #member: MemberContext;
   #isFetched = false;
 
-  constructor(member: Member, record: OrderRecord) {
+  constructor(member: MemberContext, record: OrderRecord) {
     this.#member = member;
     this.record = record;
     this.task = member.scheduler.add({
@@ -75,33 +75,33 @@ export class Order {
    * `reason` says why that data cannot be used, or is null.
    */
   async kept(): Promise<{ readonly offerId: string; readonly reason: LocalizedText | null } | undefined> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { listing } = this.record;
     if (listing.datasetId === null || (await this.#read()).bought !== undefined) return undefined;
     for (const requestId of requestsOf(this.record)) {
       const offerId = String(tradeOfferId(requestId, listing.datasetId));
-      if (hasPassedCheck(await loadPurchase(participant, offerId)) || (await isKept(participant, offerId)))
-        return { offerId, reason: await whyAbsent(participant, offerId, sealedForOf(listing, null)) };
+      if (hasPassedCheck(await loadPurchase(openHome, offerId)) || (await isKept(openHome, offerId)))
+        return { offerId, reason: await whyAbsent(openHome, offerId, sealedForOf(listing, null)) };
     }
     return undefined;
   }
 
   /** Returns why the order waits, or why the home lacks its data. */
   async #reason(state: OrderView['state'], bought: IndexedOffer | undefined, open: IndexedOffer[]): Promise<LocalizedText | null> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { listing } = this.record;
-    if (bought?.state === 'paid') return whyAbsent(participant, String(bought.offerId), sealedForOf(listing, null));
+    if (bought?.state === 'paid') return whyAbsent(openHome, String(bought.offerId), sealedForOf(listing, null));
     if (bought?.state === 'sold')
-      return (await loadPurchase(participant, String(bought.offerId)))?.state === 'refused' ? failedCheckOf(listing) : null;
+      return (await loadPurchase(openHome, String(bought.offerId)))?.state === 'refused' ? failedCheckMessage(listing) : null;
     if (state !== 'waiting') return null;
     const refusals = open.filter(({ owner }) => owner === this.record.owner).map((offer) => refusalOfOrdered(offer, this.record));
     return refusals.find((message) => message !== null) ?? this.#whyWaiting();
   }
 
   async #announce(offerId: string): Promise<void> {
-    const { participant, host } = this.#member;
+    const { openHome, host } = this.#member;
     const { listing, owner } = this.record;
-    const name = await privateLabel(participant, owner);
+    const name = await privateLabel(openHome, owner);
     host.notify('notice', {
       about: { kind: 'received', id: offerId, side: 'consumer' },
       title: name === null ? say`Your data has arrived` : say`Data from ${name} has arrived`,
@@ -110,10 +110,10 @@ export class Order {
   }
 
   async #whyWaiting(): Promise<LocalizedText> {
-    const { index, keysOf } = this.#member.participant;
+    const { index, keysOf } = this.#member.openHome;
     const { listing, owner, pseudonymIndex } = this.record;
     const buyers = [keysOf(pseudonymIndex).account.address];
-    if ((await confirmationFor(this.#member.participant, this.record.requestId)) === 'other') return otherPartner.why;
+    if ((await confirmationFor(this.#member.openHome, this.record.requestId)) === 'other') return otherPartner.why;
     if (listing.partnersOnly) return awaitsApproval;
     // Outside shares, an owner limits the open offers to one buyer, and a subscription's unbought deliveries count too (rule O4).
     const hasRoom = await index.read((tables) => {
@@ -143,28 +143,28 @@ export class Order {
 
   async #save(change: Partial<OrderRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
-    await this.#member.participant.documents.save(orderDocument(this.record.requestId), this.record);
+    await this.#member.openHome.documents.save(orderDocument(this.record.requestId), this.record);
   }
 
   /** Publishes the request, unless it is on the chain. */
   async publish({ signal, onProgress }: Caller): Promise<void> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const requestId = this.#newestRequest;
-    const isOnChain = (await participant.trade.request(requestId)) !== null;
+    const isOnChain = (await openHome.trade.request(requestId)) !== null;
     // Ask the chain and the outbox instead of the stored request, because a restored backup may show a published request as a draft.
-    if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
+    if (isOnChain && !(await openHome.outbox.has(`publish-${requestId.slice(2)}`))) return;
     if (this.record.successors !== undefined) {
       // Close the earlier requests first, so that a restored backup which knows only those buys nothing.
       await this.#close((await this.#read()).openRequests.filter((id) => id !== requestId));
       if ((await this.#read()).bought !== undefined) return;
     }
-    await publishRequest(participant, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
+    await publishRequest(openHome, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
   }
 
   /** Does the pending work. Returns the milliseconds until the next round, or null once the order has ended. */
   async round(caller: Caller): Promise<number | null> {
     const member = this.#member;
-    const { participant, agenda, changed } = member;
+    const { openHome, agenda, changed } = member;
     const before = await this.#read();
     if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
     if (before.state === 'waiting') await this.#moveToNewestMarket(caller);
@@ -173,7 +173,7 @@ export class Order {
         const isLost = isAppError(error) && meansLostOffer(error.code);
         if (!isLost || !(await this.#moveToNewestMarket(caller))) throw error;
       });
-    const work = before.bought && (await loadPurchase(participant, String(before.bought.offerId)));
+    const work = before.bought && (await loadPurchase(openHome, String(before.bought.offerId)));
     if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
 
     const { state, bought, openRequests } = await this.#read();
@@ -192,20 +192,20 @@ export class Order {
   }
 
   async #close(requestIds: readonly Hex[]): Promise<void> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     for (const requestId of requestIds) {
-      const request = await participant.documents.load(requestDocument(requestId));
-      if (request !== undefined) await closeRequest(participant, request);
+      const request = await openHome.documents.load(requestDocument(requestId));
+      if (request !== undefined) await closeRequest(openHome, request);
     }
   }
 
   /** Publishes the request again on the newest market, if the order's market has lost storage nodes. Returns whether it did. */
   async #moveToNewestMarket(caller: Caller): Promise<boolean> {
-    const { participant } = this.#member;
-    if (participant.network.markets.length === 1) return false;
+    const { openHome } = this.#member;
+    if (openHome.network.markets.length === 1) return false;
     const { isOpen, bought, market } = await this.#read();
-    if (!isOpen || bought !== undefined || !hasRetiredNodes(participant.network, market)) return false;
-    const successor = await draftSuccessor(participant, this.record);
+    if (!isOpen || bought !== undefined || !hasRetiredNodes(openHome.network, market)) return false;
+    const successor = await draftSuccessor(openHome, this.record);
     if (successor === null) return false;
     await this.#save({ successors: [...(this.record.successors ?? []), successor] });
     await this.publish(caller);
@@ -224,7 +224,7 @@ export class Order {
 
   /** Reads the order's requests and offers from one block. */
   #read() {
-    const { index, clock } = this.#member.participant;
+    const { index, clock } = this.#member.openHome;
     return index.read((tables, cursor) => {
       const { deadline, isCancelled } = this.record;
       const requestIds = requestsOf(this.record);
@@ -251,4 +251,4 @@ const failedCheck = say`The data failed its check. The judges decide whether you
 /**
  * Returns the message for data that failed its check. For sealed data it does not mention the judges, because they cannot read such data.
  */
-export const failedCheckOf = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);
+export const failedCheckMessage = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);

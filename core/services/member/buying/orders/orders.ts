@@ -11,34 +11,34 @@ import type { OrderView } from '../../../../operations/listings.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { isPreviewAsListed } from '../../../../sharing/listings/as-listed.ts';
-import { offersAgain, requestTimes } from '../../../../sharing/listings/buyer-rules.ts';
-import { orderIn, orderWords } from '../../../../sharing/listings/order.ts';
+import { canReusePaidOrder, requestTimes } from '../../../../sharing/listings/buyer-rules.ts';
+import { buildOrderRequirement, orderIn } from '../../../../sharing/listings/order.ts';
 import { type KnownListing, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
 import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { loadPurchase, unarchivedPurchases } from '../purchases/purchases.ts';
 import { saveRequestDraft } from '../requests/publish-request.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing, termsFor } from './accepted-listing.ts';
 import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
-import { failedCheckOf, Order } from './order.ts';
+import { failedCheckMessage, Order } from './order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
 /** How often an order is polled while the user waits for it. */
 const waitingPace = { everyMs: 250, mostMs: 2000 };
 
-export async function openOrders(member: Member): Promise<Orders> {
-  return new Orders(member, await member.participant.records(orderDocument));
+export async function openOrders(member: MemberContext): Promise<Orders> {
+  return new Orders(member, await member.openHome.records(orderDocument));
 }
 
 export class Orders implements Feature<'order.'> {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #orders = new Map<string, Order>();
   readonly #mutex = createQueue();
   #hasBegun = false;
 
-  constructor(member: Member, records: readonly OrderRecord[]) {
+  constructor(member: MemberContext, records: readonly OrderRecord[]) {
     this.#member = member;
     for (const record of records) this.#add(record);
   }
@@ -47,7 +47,7 @@ export class Orders implements Feature<'order.'> {
     'order.place': async (request, caller) => {
       const order = await this.#mutex(() => this.#findOrCreate(request, caller));
       this.#member.changed('orders');
-      return place(order, request.waitSeconds, caller).finally(() => this.#hasBegun && order.task.start());
+      return placeOrder(order, request.waitSeconds, caller).finally(() => this.#hasBegun && order.task.start());
     },
     'order.list': async (query) => {
       const found = this.#ofListing(query.listingId)
@@ -69,7 +69,7 @@ export class Orders implements Feature<'order.'> {
 
   begin(): void {
     this.#hasBegun = true;
-    this.#member.participant.index.onChange(({ everything, requests }) => {
+    this.#member.openHome.index.onChange(({ everything, requests }) => {
       for (const { record, task } of this.#orders.values())
         if (everything || requestsOf(record).some((id) => requests.has(id))) task.wake();
     });
@@ -103,28 +103,28 @@ export class Orders implements Feature<'order.'> {
       const { state, offerId } = await order.view();
       const isSame = order.record.listing.version === listing.version;
       if (state === 'buying' || (state === 'waiting' && isSame)) return order;
-      if (state === 'paid' && offerId !== null && (await isStillGood(member, offerId))) return order;
+      if (state === 'paid' && offerId !== null && (await canSupplyData(member, offerId))) return order;
       if (state !== 'waiting') continue;
       await order.cancel();
       order.task.wake();
     }
 
     const record = (await adoptOrder(member, request.listing, known, stored)) ?? (await draftOrder(member, known, request.pseudonymIndex));
-    await member.participant.documents.save(orderDocument(record.requestId), record);
+    await member.openHome.documents.save(orderDocument(record.requestId), record);
     return this.#add(record);
   }
 }
 
-async function withoutData({ participant }: Member, orders: readonly Order[]): Promise<Order[]> {
-  const received = (await unarchivedPurchases(participant)).filter(({ offerId }) => hasReceived(participant, offerId));
+async function withoutData({ openHome }: MemberContext, orders: readonly Order[]): Promise<Order[]> {
+  const received = (await unarchivedPurchases(openHome)).filter(({ offerId }) => hasReceived(openHome, offerId));
   const requestIds = new Set(received.map(({ requestId }) => requestId));
   return orders.filter(({ record }) => !requestsOf(record).some((id) => requestIds.has(id)));
 }
 
 /** Saves the draft of a new order's request, and returns the order's record. */
-async function draftOrder({ participant }: Member, known: KnownListing, pseudonymIndex: number): Promise<OrderRecord> {
+async function draftOrder({ openHome }: MemberContext, known: KnownListing, pseudonymIndex: number): Promise<OrderRecord> {
   const { listing } = known;
-  const preview = await readListingPreview(participant, known);
+  const preview = await readListingPreview(openHome, known);
   if (preview !== null && !isPreviewAsListed(preview, listing))
     throw cannotBuy(
       'LISTING_FALSE',
@@ -132,11 +132,11 @@ async function draftOrder({ participant }: Member, known: KnownListing, pseudony
       say`Look for other data in the catalogue.`,
     );
 
-  const deadline = Number(await participant.trade.timeSeconds()) + requestTimes.life;
-  const buyer = participant.keysOf(pseudonymIndex).account;
-  const words = orderWords(known, buyer.address, undefined, await claimFor(participant, listing, buyer));
-  await agreeToListing(participant, listing);
-  const { requestId } = await saveRequestDraft(participant, words, termsFor(listing, deadline), pseudonymIndex);
+  const deadline = Number(await openHome.trade.timeSeconds()) + requestTimes.life;
+  const buyer = openHome.keysOf(pseudonymIndex).account;
+  const description = buildOrderRequirement(known, buyer.address, undefined, await claimFor(openHome, listing, buyer));
+  await agreeToListing(openHome, listing);
+  const { requestId } = await saveRequestDraft(openHome, description, termsFor(listing, deadline), pseudonymIndex);
   return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
 }
 
@@ -144,17 +144,22 @@ async function draftOrder({ participant }: Member, known: KnownListing, pseudony
  * Searches the chain for an already bought order of this listing that the home has no record of, for example after a restore from a backup.
  * Returns a record with the version of the listing that was bought.
  */
-async function adoptOrder(member: Member, link: string, newest: KnownListing, stored: readonly Order[]): Promise<OrderRecord | undefined> {
-  const { participant } = member;
-  const { index, pseudonyms } = participant;
+async function adoptOrder(
+  member: MemberContext,
+  link: string,
+  newest: KnownListing,
+  stored: readonly Order[],
+): Promise<OrderRecord | undefined> {
+  const { openHome } = member;
+  const { index, pseudonyms } = openHome;
   const { listingId, datasetId } = newest.listing;
   for (const { index: pseudonymIndex, address } of pseudonyms)
     for (const { requestId, words, atSeconds } of (await index.requests({ buyers: [address] })).items) {
       const order = orderIn(words);
       if (order?.listing !== listingId || stored.some(({ record }) => requestsOf(record).includes(requestId))) continue;
       const bought = (await index.offers({ requestId, states: ['sold', 'paid'] })).items.at(-1);
-      if (bought?.datasetId !== datasetId || !(await isStillGood(member, String(bought.offerId)))) continue;
-      const known = await readListing(participant, link, order.version);
+      if (bought?.datasetId !== datasetId || !(await canSupplyData(member, String(bought.offerId)))) continue;
+      const known = await readListing(openHome, link, order.version);
       // Orders are sorted by their deadlines. Compute the original one, because closing the request has shortened it on the chain.
       const deadline = atSeconds + requestTimes.life;
       return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
@@ -163,16 +168,16 @@ async function adoptOrder(member: Member, link: string, newest: KnownListing, st
 }
 
 /** Whether an earlier purchase can still supply the data, which makes a second payment needless. */
-async function isStillGood({ participant }: Member, offerId: string): Promise<boolean> {
-  return offersAgain({
-    hasData: hasReceived(participant, offerId),
-    wasReceived: hasPassedCheck(await loadPurchase(participant, offerId)),
-    isServed: await isStillServed(participant, offerId),
+async function canSupplyData({ openHome }: MemberContext, offerId: string): Promise<boolean> {
+  return canReusePaidOrder({
+    hasData: hasReceived(openHome, offerId),
+    wasReceived: hasPassedCheck(await loadPurchase(openHome, offerId)),
+    isServed: await isStillServed(openHome, offerId),
   });
 }
 
 /** Publishes the order's request, and then advances the order until it ends or `waitSeconds` have passed. */
-async function place(order: Order, waitSeconds: number, caller: Caller): Promise<OrderView> {
+async function placeOrder(order: Order, waitSeconds: number, caller: Caller): Promise<OrderView> {
   const { task } = order;
   // A user who sees the order fail may buy elsewhere, so cancel it. An offer that is already bought still finishes.
   const giveUp = async (error: unknown): Promise<never> => {
@@ -182,7 +187,7 @@ async function place(order: Order, waitSeconds: number, caller: Caller): Promise
   await task.mutex(() => order.publish(caller)).catch(giveUp);
   const attempt = async () => {
     const isOver = (await task.mutex(() => order.round(caller))) === null;
-    return isOver || (await order.view()).reason === failedCheckOf(order.record.listing) ? true : undefined;
+    return isOver || (await order.view()).reason === failedCheckMessage(order.record.listing) ? true : undefined;
   };
   if (waitSeconds > 0)
     await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {

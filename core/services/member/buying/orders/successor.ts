@@ -8,7 +8,7 @@ import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
 import { derived } from '../../../../sharing/listings/listing.ts';
-import { orderWords } from '../../../../sharing/listings/order.ts';
+import { buildOrderRequirement } from '../../../../sharing/listings/order.ts';
 import type { Network } from '../../../../sharing/network-file.ts';
 import { draftRequest, requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { TradingHome } from '../../home/ports.ts';
@@ -25,16 +25,16 @@ export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | un
 }
 
 /** Stores the draft, and returns its id. Returns null if the listing has a new version, because the owner would not answer (rule O6). */
-export async function draftSuccessor(participant: TradingHome, record: OrderRecord): Promise<Hex | null> {
+export async function draftSuccessor(openHome: TradingHome, record: OrderRecord): Promise<Hex | null> {
   const { listing, secret, requestId, deadline, pseudonymIndex } = record;
-  const { listing: newest } = await readListing(participant, linkOf({ listingId: listing.listingId, secret }));
+  const { listing: newest } = await readListing(openHome, linkOf({ listingId: listing.listingId, secret }));
   if (newest.version !== listing.version && !keepsVersion(listing, newest)) return null;
-  const keys = participant.keysOf(pseudonymIndex);
+  const keys = openHome.keysOf(pseudonymIndex);
   // The salt is derived instead of random, so every copy of the home drafts the same request, and the order is not duplicated.
   const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
   const { address } = keys.account;
-  const words = orderWords(record, address, undefined, await claimFor(participant, listing, keys.account));
-  const draft = draftRequest(tradeTools(participant), keys, words, termsFor(listing, deadline), salt);
-  await participant.documents.save(requestDocument(draft.requestId), draft);
+  const description = buildOrderRequirement(record, address, undefined, await claimFor(openHome, listing, keys.account));
+  const draft = draftRequest(tradeTools(openHome), keys, description, termsFor(listing, deadline), salt);
+  await openHome.documents.save(requestDocument(draft.requestId), draft);
   return draft.requestId;
 }

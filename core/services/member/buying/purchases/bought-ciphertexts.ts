@@ -19,18 +19,18 @@ export function isFinished(work: BoughtWork | undefined): boolean {
  * A ciphertext is kept if another running purchase needs it, or if the member owns that dataset.
  */
 export async function dropCiphertexts(
-  participant: LocalHome,
+  openHome: LocalHome,
   ended: readonly Pick<BoughtWork, 'offerId' | 'datasetId'>[],
   signal?: AbortSignal,
 ): Promise<void> {
   const offerIds = new Set(ended.map(({ offerId }) => offerId));
-  const works = await participant.records(boughtDocument);
+  const works = await openHome.records(boughtDocument);
   const running = works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId));
   const needed = new Set(running.map(({ datasetId }) => datasetId));
   for (const { datasetId } of ended) {
     signal?.throwIfAborted();
-    if (needed.has(datasetId) || (await hasDocument(participant.documents, datasetDocument(datasetId)))) continue;
-    const path = participant.folders.ciphertextPath(datasetId);
+    if (needed.has(datasetId) || (await hasDocument(openHome.documents, datasetDocument(datasetId)))) continue;
+    const path = openHome.folders.ciphertextPath(datasetId);
     await writing(path, () => rm(path, { force: true }));
   }
 }

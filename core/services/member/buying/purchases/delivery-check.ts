@@ -13,22 +13,18 @@ import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { judgesKnowing } from '../../market/rule-support.ts';
 
 /** Whether received data has the period and the columns that its offer names. An offer without such a claim passes. */
-export async function isAsDelivered(participant: LocalHome, offerId: string, words: string): Promise<boolean> {
-  const delivery = deliveryIn(words);
-  return delivery === null || (await participant.tables).matchesDelivery(offerId, delivery);
+export async function isAsDelivered(openHome: LocalHome, offerId: string, description: string): Promise<boolean> {
+  const delivery = deliveryIn(description);
+  return delivery === null || (await openHome.tables).matchesDelivery(offerId, delivery);
 }
 
 /**
  * Checks the columns of a sealed (end-to-end encrypted) delivery after it is decrypted, because a sealed offer does not list them on the
  * chain (rule B14). Returns a reason if they differ from those of `listing`, and otherwise null.
  */
-export async function refusalOfSealed(
-  participant: LocalHome,
-  { offerId, delivery }: FeedOffer,
-  listing: Listing,
-): Promise<Sentence | null> {
+export async function refusalOfSealed(openHome: LocalHome, { offerId, delivery }: FeedOffer, listing: Listing): Promise<Sentence | null> {
   if (!listing.sealedData || delivery === null) return null;
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   // A period from before a column was added lacks that column.
   const columns = listing.columns.slice(0, Math.max(2, (await tables.received(offerId)).columns.length));
   const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, columns);
@@ -36,6 +32,6 @@ export async function refusalOfSealed(
 }
 
 /** Whether a majority of this market's judges supports the check of deliveries. A judge who does not answer does not count. */
-export async function judgesKnowDeliveries(participant: TradingHome, market: Hex): Promise<boolean> {
-  return (await judgesKnowing(await participant.pkg.current(), [DELIVERY_RULE], market)).isMajority;
+export async function judgesKnowDeliveries(openHome: TradingHome, market: Hex): Promise<boolean> {
+  return (await judgesKnowing(await openHome.pkg.current(), [DELIVERY_RULE], market)).isMajority;
 }

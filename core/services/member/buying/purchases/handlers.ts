@@ -8,35 +8,35 @@ import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { requireOfferView } from '../../history/trades/offer-views.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { noteOfferRead } from './offers-read.ts';
 import { demandName } from './owner-names.ts';
 
-export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
-  const { participant } = member;
+export function purchaseHandlers(member: MemberContext): Handlers<'purchase.'> {
+  const { openHome } = member;
   /** Buying and confirming each need the user's decision. The purchase stops before a step that the user has not decided on. */
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');
     // The app can queue a purchase while it is offline, so its view may come from an outdated chain index.
     const view = () => requireOfferView(member, offerId, { side: 'consumer' }, caller);
-    return caller.isCommand ? view() : participant.index.reading(view, { orOld: true });
+    return caller.isCommand ? view() : openHome.index.reading(view, { orOld: true });
   };
   return {
     'purchase.read': async ({ offers }) => {
       for (const { offerId, described } of offers) {
         // If a decision to buy is already queued, keep the description that the user saw when deciding.
         if (member.agenda.view({ kind: 'purchase', id: offerId })?.entry.decided.accept) continue;
-        await ifWritable(() => noteOfferRead(participant, offerId, described as Hex));
+        await ifWritable(() => noteOfferRead(openHome, offerId, described as Hex));
       }
       return {};
     },
     'purchase.fetch': ({ offerId }, caller) => resume(offerId, {}, caller),
     'purchase.accept': async ({ offerId, terms, described, ownerName, confirms = true }, caller) => {
-      await demandName(participant, offerId, ownerName);
-      if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
-      if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
+      await demandName(openHome, offerId, ownerName);
+      if (described !== undefined) await noteOfferRead(openHome, offerId, described as Hex);
+      if (terms !== undefined) await agreeToTerms(openHome, offerId, terms as Hex);
       return resume(offerId, { accept: true, confirm: confirms }, caller);
     },
     'purchase.receive': ({ offerId }, caller) => resume(offerId, {}, caller),

@@ -8,7 +8,7 @@ import { assert } from '../../../../base/assert.ts';
 import { type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { isProvedAsListed } from '../../../../sharing/listings/as-listed.ts';
-import { otherColumns, otherOwner, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { otherColumns, otherOwner, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { deliveryOf } from '../../../../sharing/listings/delivery.ts';
 import type { KeptPeriod, PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -55,7 +55,7 @@ export async function keptPeriods(home: ReadingHome, buyer: Hex, listingId: Hex)
 export async function refusalOfKept(
   home: LocalHome,
   { offerId, period }: PaidPeriod,
-  { subscribed, books }: Standing,
+  { subscribed, books }: SubscriptionSnapshot,
   listing: Listing,
 ): Promise<Sentence | null> {
   const { owner, listingId, cadence } = subscribed;

@@ -32,21 +32,21 @@ export const lostPaymentDocument = documentFamily('unpaid-', lostPaymentSchema);
 export const isFree = ({ price }: LostPayment): boolean => price === String(FREE_WEI);
 
 /** Whether the data of an offer has passed its check before a restore, and the chain does not show it as paid. */
-export async function isKept(participant: ReadingHome, offerId: string): Promise<boolean> {
-  if ((await participant.record(lostPaymentDocument(offerId))) === undefined) return false;
-  return (await participant.trade.offer(BigInt(offerId)))?.state !== 'paid';
+export async function isKept(openHome: ReadingHome, offerId: string): Promise<boolean> {
+  if ((await openHome.record(lostPaymentDocument(offerId))) === undefined) return false;
+  return (await openHome.trade.offer(BigInt(offerId)))?.state !== 'paid';
 }
 
 /** Lists all lost payments, including those that have been paid again. */
-export function lostPayments(participant: LocalHome): Promise<LostPayment[]> {
-  return participant.records(lostPaymentDocument);
+export function lostPayments(openHome: LocalHome): Promise<LostPayment[]> {
+  return openHome.records(lostPaymentDocument);
 }
 
 export function saveLostPayment({ documents }: LocalHome, payment: LostPayment): Promise<void> {
   return documents.save(lostPaymentDocument(payment.offerId), payment);
 }
 
-export async function noteDataDeleted(participant: LocalHome, offerId: string): Promise<void> {
-  const payment = await participant.documents.load(lostPaymentDocument(offerId));
-  if (payment !== undefined) await saveLostPayment(participant, { ...payment, isDeleted: true });
+export async function noteDataDeleted(openHome: LocalHome, offerId: string): Promise<void> {
+  const payment = await openHome.documents.load(lostPaymentDocument(offerId));
+  if (payment !== undefined) await saveLostPayment(openHome, { ...payment, isDeleted: true });
 }

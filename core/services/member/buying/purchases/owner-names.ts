@@ -26,18 +26,18 @@ export async function demandName({ documents }: LocalHome, offerId: string, name
 }
 
 /** Checks and stores the owner's name, just before the price is locked. @throws AppError of {@link requireOwnerName} */
-export async function checkNameAtPayment(participant: TradingHome, offerId: string, owner: Hex, named = false): Promise<void> {
-  const { documents } = participant;
+export async function checkNameAtPayment(openHome: TradingHome, offerId: string, owner: Hex, named = false): Promise<void> {
+  const { documents } = openHome;
   const demand = await documents.load(demandDocument(offerId));
-  const entry = await requireOwnerName(participant, owner, { named, ownerName: demand?.name });
+  const entry = await requireOwnerName(openHome, owner, { named, ownerName: demand?.name });
   const document = nameDocument(offerId);
-  if (entry !== undefined) await documents.save(document, { version: 1, entry, authorities: authorityCount(participant) });
-  else if ((await nameAtPayment(participant, offerId)) !== null) await documents.remove(document);
+  if (entry !== undefined) await documents.save(document, { version: 1, entry, authorities: authorityCount(openHome) });
+  else if ((await nameAtPayment(openHome, offerId)) !== null) await documents.remove(document);
 }
 
 /** Returns the owner's name at payment. A damaged record is only reported, so the buyer can still use the data. */
-export async function nameAtPayment(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
-  const stored = await participant.record(nameDocument(offerId));
+export async function nameAtPayment(openHome: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
+  const stored = await openHome.record(nameDocument(offerId));
   return stored === undefined ? null : describeNameEntry(stored.entry, stored.authorities);
 }
 
@@ -45,6 +45,6 @@ export async function nameAtPayment(participant: LocalHome, offerId: string): Pr
  * Returns the owner's name at payment. If none is stored, for example because another computer paid, returns the current name.
  * Works offline.
  */
-export async function nameOfPurchase(participant: TradingHome, offerId: string, owner: Hex): Promise<ConfirmedNameView | null> {
-  return (await nameAtPayment(participant, offerId)) ?? (await confirmedNames(participant, { addresses: [owner] }))[0] ?? null;
+export async function nameOfPurchase(openHome: TradingHome, offerId: string, owner: Hex): Promise<ConfirmedNameView | null> {
+  return (await nameAtPayment(openHome, offerId)) ?? (await confirmedNames(openHome, { addresses: [owner] }))[0] ?? null;
 }

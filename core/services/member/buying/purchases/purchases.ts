@@ -61,7 +61,7 @@ export interface DescribedOffer extends TradeOffer, Stated {
 
 /** Reads the description of an offer. `requirement` belongs to the offer's request. */
 export async function readDescribedOffer({ trade }: ReadingHome, offer: TradeOffer, requirement: Requirement): Promise<DescribedOffer> {
-  const { words, answer: proved } = await trade.offerWords(offer.offerId);
+  const { words, answer: proved } = await trade.publishedOffer(offer.offerId);
   const stated = statedIn(words);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
   const isSealed = sealIn(words) !== null;
@@ -70,8 +70,8 @@ export async function readDescribedOffer({ trade }: ReadingHome, offer: TradeOff
 }
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
-async function startPurchase(participant: ReadingHome, offerId: bigint): Promise<BoughtWork> {
-  const { documents, trade, pseudonyms } = participant;
+async function startPurchase(openHome: ReadingHome, offerId: bigint): Promise<BoughtWork> {
+  const { documents, trade, pseudonyms } = openHome;
   const known = await documents.load(boughtDocument(offerId.toString()));
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
 
@@ -96,15 +96,15 @@ export function loadPurchase({ documents }: LocalHome, offerId: string): Promise
 }
 
 /** Lists all purchases, including the archived ones. This takes long for a subscriber. */
-export async function loadAllPurchases(participant: LocalHome): Promise<BoughtWork[]> {
+export async function loadAllPurchases(openHome: LocalHome): Promise<BoughtWork[]> {
   const { prefix } = boughtDocument;
-  const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
-  return participant.records(boughtDocument, [...names].sort());
+  const names = new Set([...(await openHome.documents.list(prefix)), ...archivedDocuments(openHome.home, prefix)]);
+  return openHome.records(boughtDocument, [...names].sort());
 }
 
 /** Lists all purchases, except the finished deliveries in the archive. */
-export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[]> {
-  return participant.records(boughtDocument);
+export function unarchivedPurchases(openHome: LocalHome): Promise<BoughtWork[]> {
+  return openHome.records(boughtDocument);
 }
 
 /**
@@ -113,19 +113,19 @@ export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[
  * @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
  */
 export async function advanceBuying(
-  participant: TradingHome,
+  openHome: TradingHome,
   offerId: bigint,
   { rule, ...decided }: { readonly buy: boolean; readonly confirm: boolean; readonly rule?: BuyingRule | undefined },
   watch: Watch = {},
 ): Promise<BoughtWork> {
-  const work = await startPurchase(participant, offerId);
-  const tables = await participant.tables;
-  const { request, requirement } = await requirePublishedRequest(participant, work.requestId);
-  const { words, answer: proved } = await participant.trade.offerWords(offerId);
+  const work = await startPurchase(openHome, offerId);
+  const tables = await openHome.tables;
+  const { request, requirement } = await requirePublishedRequest(openHome, work.requestId);
+  const { words, answer: proved } = await openHome.trade.publishedOffer(offerId);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
   // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
   // Once the offer is bought, a wrong description must not block delivery.
-  if (mapping === null && (await participant.trade.offer(offerId))?.state === 'open')
+  if (mapping === null && (await openHome.trade.offer(offerId))?.state === 'open')
     throw new AppError('OFFER_WORDS_WRONG', {
       what: 'The columns that the owner describes differ from those that were proved.',
       consequence: 'Nothing was paid.',
@@ -134,61 +134,55 @@ export async function advanceBuying(
 
   const asked = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
   const described = describedHash(proved, words);
-  const sealedListing = await sealedListingOf(participant, work.requestId, request.words);
-  const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
+  const sealedListing = await sealedListingOf(openHome, work.requestId, request.words);
+  const machine = boughtMachine(guarded(tradeTools(openHome, watch, request.market), 'buy', rule && (() => rule(described))), {
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async ({ owner }) => {
-      await requireStatedPrice(participant.trade, { offerId, requestId: work.requestId });
-      if (sealedListing !== null && (await openSeal(participant, work, sealedListing, words)) === null) throw offerNotSealed();
-      await requireSameData(participant, work.offerId, watch);
-      await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
-      await requireFreeElsewhere(participant.trade, request, work.datasetId);
+      await requireStatedPrice(openHome.trade, { offerId, requestId: work.requestId });
+      if (sealedListing !== null && (await openSeal(openHome, work, sealedListing, words)) === null) throw offerNotSealed();
+      await requireSameData(openHome, work.offerId, watch);
+      await checkNameAtPayment(openHome, work.offerId, owner, requirement.named);
+      await requireFreeElsewhere(openHome.trade, request, work.datasetId);
       // An automatic purchase skips the checks below, because its rule compares the description with the terms that the user has accepted.
       if (rule !== undefined) return described;
-      await requireAgreed(participant, work.offerId, words);
-      await requireOfferAsRead(participant, work.offerId, described);
+      await requireAgreed(openHome, work.offerId, words);
+      await requireOfferAsRead(openHome, work.offerId, described);
       return described;
     },
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
       // If the data is already stored, keep the owner against whom it was checked. A forged chain must not be able to replace that owner.
-      const owner = (hasReceived(participant, id) ? (await loadOrigin(participant, id))?.owner : undefined) ?? recorder;
-      const { words: sold } = await participant.trade.offerWords(offerId);
-      const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
-      const origin = { owner, requestId, datasetId, stated: statedIn(sold), ...(delivery && { delivery }) };
-      const seal = sealedListing === null ? undefined : await openSeal(participant, work, sealedListing, sold);
+      const owner = (hasReceived(openHome, id) ? (await loadOrigin(openHome, id))?.owner : undefined) ?? recorder;
+      const { words: soldDescription } = await openHome.trade.publishedOffer(offerId);
+      const delivery = deliveredPeriod.safeParse(deliveryIn(soldDescription)).data;
+      const origin = { owner, requestId, datasetId, stated: statedIn(soldDescription), ...(delivery && { delivery }) };
+      const seal = sealedListing === null ? undefined : await openSeal(openHome, work, sealedListing, soldDescription);
       if (seal === null) return NOT_SEALED;
       const checkClaims = async () => {
-        if (seal && !(await isReceivedFor(participant, id, seal.sealedFor))) return NOT_SEALED;
-        if (seal) await saveOrigin(participant, id, { ...origin, stated: { ...origin.stated, ...(await statedInSeal(participant, id)) } });
-        if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
-        if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
-        await saveOrigin(participant, id, { ...origin, hasFalsePreview: true });
+        if (seal && !(await isReceivedFor(openHome, id, seal.sealedFor))) return NOT_SEALED;
+        if (seal) await saveOrigin(openHome, id, { ...origin, stated: { ...origin.stated, ...(await statedInSeal(openHome, id)) } });
+        if (!(await isAsDelivered(openHome, id, soldDescription))) return FALSE_DELIVERY;
+        if (await isAsPreviewed(openHome, id, soldDescription, watch.signal)) return null;
+        await saveOrigin(openHome, id, { ...origin, hasFalsePreview: true });
         return FALSE_PREVIEW;
       };
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
       // So if the folder exists, only the offer's claims are left to check.
-      if (hasReceived(participant, id)) return checkClaims();
+      if (hasReceived(openHome, id)) return checkClaims();
 
-      await saveOrigin(participant, id, origin);
-      await provedPositions(participant, id, requirement);
+      await saveOrigin(openHome, id, origin);
+      await provedPositions(openHome, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked, origin: seal && { owner, sealedFor: seal.sealedFor } };
-      const verdict = await tables.receive(
-        id,
-        datasetId,
-        { key, label, innerKey: seal?.innerKey },
-        expected,
-        transferOf(participant, watch),
-      );
+      const verdict = await tables.receive(id, datasetId, { key, label, innerKey: seal?.innerKey }, expected, transferOf(openHome, watch));
       return verdict.ok ? checkClaims() : verdict.reason;
     },
   });
 
   const save = async (next: BoughtWork) => {
     // Delete the ciphertext before saving, because no job resumes an ended purchase after a crash.
-    if (isFinished(next) && hasReceived(participant, next.offerId)) await dropCiphertexts(participant, [next]);
+    if (isFinished(next) && hasReceived(openHome, next.offerId)) await dropCiphertexts(openHome, [next]);
     await machine.save(next);
   };
   return advance({ ...machine, save }, work, supervision(watch));
@@ -206,9 +200,9 @@ function offerNotSealed(): AppError {
  * Throws if data was already received under this offer id, and the chain now records other data for it.
  * This can happen after the network is restored from a backup, and the old data would then be mistaken for the new.
  */
-async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
-  if (!hasReceived(participant, offerId)) return;
-  if ((await checkReceived(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
+async function requireSameData(openHome: ReadingHome, offerId: string, watch: Watch): Promise<void> {
+  if (!hasReceived(openHome, offerId)) return;
+  if ((await checkReceived(openHome, offerId, watch)).every(({ local, chain }) => local === chain)) return;
   throw new AppError('OFFER_OTHER_DATA', {
     what: 'This offer has other data than you received for it before the network was restored.',
     consequence: 'Nothing was paid.',
@@ -220,18 +214,18 @@ async function requireSameData(participant: ReadingHome, offerId: string, watch:
  * Recomputes the hashes of received data. Returns each hash next to its expected value, for the caller to compare.
  * @throws AppError `PURCHASE_NOT_RECEIVED`
  */
-export async function checkReceived(participant: ReadingHome, offerId: string, watch: Watch = {}) {
-  const work = await loadPurchase(participant, offerId);
-  const tables = await participant.tables;
-  const record = work && (await participant.chain.dataRecord(work.datasetId));
-  if (record === undefined || !hasReceived(participant, offerId)) throw notReceived(offerId);
+export async function checkReceived(openHome: ReadingHome, offerId: string, watch: Watch = {}) {
+  const work = await loadPurchase(openHome, offerId);
+  const tables = await openHome.tables;
+  const record = work && (await openHome.chain.dataRecord(work.datasetId));
+  if (record === undefined || !hasReceived(openHome, offerId)) throw notReceived(offerId);
   if (record === null)
     throw new AppError('PURCHASE_NOT_RECEIVED', {
       what: 'The network has lost the record of this data, so there is nothing to compare it with.',
       consequence: 'Your data is kept. It passed its check when it arrived.',
       remedy: "Check it again after the owner's program has recorded it again.",
     });
-  const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(participant, watch));
+  const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(openHome, watch));
   const { original } = await tables.received(offerId);
   return [
     { what: 'dataset-root', local: String(root), chain: String(record.datasetRoot) },
@@ -240,9 +234,9 @@ export async function checkReceived(participant: ReadingHome, offerId: string, w
 }
 
 /** Writes the owner's original file, or otherwise the table as CSV, to a new file. @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*` */
-export async function saveBought(participant: LocalHome, offerId: string, path: string, watch: Watch = {}) {
-  const tables = await participant.tables;
-  if (hasReceived(participant, offerId)) return tables.save(offerId, path, transferOf(participant, watch));
+export async function saveBought(openHome: LocalHome, offerId: string, path: string, watch: Watch = {}) {
+  const tables = await openHome.tables;
+  if (hasReceived(openHome, offerId)) return tables.save(offerId, path, transferOf(openHome, watch));
   throw notReceived(offerId);
 }
 
@@ -252,21 +246,21 @@ export async function saveBought(participant: LocalHome, offerId: string, path: 
  * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
  */
 export async function exportReceived(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   offerId: string,
   { asRequested = false, ...target }: Omit<ExportTarget, 'asked'> & { readonly asRequested?: boolean },
   watch: Watch = {},
 ): Promise<Exported> {
-  const tables = await participant.tables;
-  if (!hasReceived(participant, offerId)) throw notReceived(offerId);
-  const requested = asRequested ? { forPeople: true, asked: await offeredIn(participant, offerId) } : {};
-  return tables.export(offerId, { ...target, ...requested }, transferOf(participant, watch));
+  const tables = await openHome.tables;
+  if (!hasReceived(openHome, offerId)) throw notReceived(offerId);
+  const requested = asRequested ? { forPeople: true, asked: await offeredIn(openHome, offerId) } : {};
+  return tables.export(offerId, { ...target, ...requested }, transferOf(openHome, watch));
 }
 
-async function offeredIn(participant: ReadingHome, offerId: string): Promise<Offered> {
-  const work = await loadPurchase(participant, offerId);
-  const requirement = work && (await requestOfPurchase(participant, work.requestId)).requirement;
-  const positions = requirement && (await provedPositions(participant, offerId, requirement));
+async function offeredIn(openHome: ReadingHome, offerId: string): Promise<Offered> {
+  const work = await loadPurchase(openHome, offerId);
+  const requirement = work && (await requestOfPurchase(openHome, work.requestId)).requirement;
+  const positions = requirement && (await provedPositions(openHome, offerId, requirement));
   if (requirement && positions) return { requirement, positions };
   throw new AppError('EXPORT_NOT_POSSIBLE', {
     what: 'This offer does not say which of its columns answer your request.',

@@ -20,12 +20,12 @@ import { subscriptionDocument } from '../subscriptions/record.ts';
  * Returns the id of the listing that a request orders if that listing is sealed, and otherwise null.
  * `published` is the request's description on the chain, which is used if the home has no copy.
  */
-export async function sealedListingOf(participant: LocalHome, requestId: Hex, published: string): Promise<Hex | null> {
-  const order = orderIn((await participant.documents.load(requestDocument(requestId)))?.words ?? published);
+export async function sealedListingOf(openHome: LocalHome, requestId: Hex, published: string): Promise<Hex | null> {
+  const order = orderIn((await openHome.documents.load(requestDocument(requestId)))?.words ?? published);
   if (order === null || order.share?.seal !== undefined) return order?.listing ?? null;
   // The request does not ask for a seal.
   // Check the stored subscriptions too, because a subscription adopts every request that the chain shows for its listing.
-  const subscriptions = await participant.records(subscriptionDocument);
+  const subscriptions = await openHome.records(subscriptionDocument);
   return subscriptions.some(({ listing }) => listing.listingId === order.listing && listing.sealedData) ? order.listing : null;
 }
 
@@ -33,9 +33,9 @@ export async function sealedListingOf(participant: LocalHome, requestId: Hex, pu
  * Decrypts the inner key in an offer's description, and returns it with the listing and period for which the data must be signed.
  * Returns null if the offer has no key for this buyer.
  */
-export async function openSeal({ keysOf }: LocalHome, { offerId, pseudonymIndex }: BoughtWork, listingId: Hex, words: string) {
-  const innerKey = await openInnerKey(partnerKeyOf(keysOf(pseudonymIndex).account, listingId), BigInt(offerId), words);
-  return innerKey && { innerKey, sealedFor: { listingId, period: deliveryIn(words)?.period ?? null } };
+export async function openSeal({ keysOf }: LocalHome, { offerId, pseudonymIndex }: BoughtWork, listingId: Hex, description: string) {
+  const innerKey = await openInnerKey(partnerKeyOf(keysOf(pseudonymIndex).account, listingId), BigInt(offerId), description);
+  return innerKey && { innerKey, sealedFor: { listingId, period: deliveryIn(description)?.period ?? null } };
 }
 
 /** Whether the owner has signed received data for this listing and period. */
@@ -47,8 +47,8 @@ export async function isReceivedFor({ folders }: LocalHome, offerId: string, sea
  * Returns the extent, rounding and outliers of received sealed data.
  * An ordinary offer states these publicly, but here they are read from the decrypted table.
  */
-export async function statedInSeal(participant: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
-  const tables = await participant.tables;
+export async function statedInSeal(openHome: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
+  const tables = await openHome.tables;
   const { columns, seal } = await tables.received(offerId);
   return { extent: await tables.receivedExtent(offerId), rounding: roundingOf(columns), outliers: seal?.outliers };
 }

@@ -19,11 +19,11 @@ import { loadPurchase } from '../purchases/purchases.ts';
 
 /** Deletes all data of an ended purchase. Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
 export async function deleteReceived(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
 ): Promise<void> {
   const datasetId = offer.datasetId as Hex;
-  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(participant, offerId)))
+  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(openHome, offerId)))
     throw new AppError('PURCHASE_NOT_RECEIVED', {
       what: 'This computer has received no data for this offer.',
       consequence: 'Nothing was deleted.',
@@ -36,23 +36,23 @@ export async function deleteReceived(
       remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
     });
 
-  await dropCiphertexts(participant, [{ offerId, datasetId }]);
-  await removeData(participant, [offerId]);
-  await deletePeriodSummaries(participant, offerId);
+  await dropCiphertexts(openHome, [{ offerId, datasetId }]);
+  await removeData(openHome, [offerId]);
+  await deletePeriodSummaries(openHome, offerId);
 }
 
 /** Deletes the data of ended purchases, from their folders and from the archive. */
-export async function removeData(participant: LocalHome, offerIds: readonly string[]): Promise<void> {
-  const archive = archiveOf(participant.home);
+export async function removeData(openHome: LocalHome, offerIds: readonly string[]): Promise<void> {
+  const archive = archiveOf(openHome.home);
   for (const offerId of offerIds) {
-    await noteDataDeleted(participant, offerId);
-    await (await participant.tables).removeReceived(offerId);
+    await noteDataDeleted(openHome, offerId);
+    await (await openHome.tables).removeReceived(offerId);
   }
   archive.removeData(offerIds);
   for (const offerId of offerIds.filter((each) => !archive.has(each))) {
     // Lists cache the view of an ended purchase. Saving its unchanged document clears that cache.
-    const work = await loadPurchase(participant, offerId);
-    if (work !== undefined) await participant.documents.save(boughtDocument(offerId), work);
+    const work = await loadPurchase(openHome, offerId);
+    if (work !== undefined) await openHome.documents.save(boughtDocument(offerId), work);
   }
 }
 
@@ -71,9 +71,9 @@ async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: s
  * This case has its own message, because the usual advice to receive the data does not work for it.
  * @throws AppError `PURCHASE_NOT_RECEIVED`
  */
-export async function requireNotDeleted(participant: LocalHome, offerId: string): Promise<void> {
-  const work = await loadPurchase(participant, offerId);
-  if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;
+export async function requireNotDeleted(openHome: LocalHome, offerId: string): Promise<void> {
+  const work = await loadPurchase(openHome, offerId);
+  if (work?.state !== 'ended' || !work.received || hasReceived(openHome, offerId)) return;
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'The data of this purchase is deleted from this computer.',
     consequence: 'Nothing was copied or changed.',

@@ -17,7 +17,7 @@ import { termsView } from '../../data/terms-of-use.ts';
 import { listedTrades } from '../../history/trades/offer-list.ts';
 import { isReceived, listedView } from '../../history/trades/offer-views.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
@@ -26,30 +26,30 @@ import { requireNotDeleted } from './deletion.ts';
 import { columnNotes, originOf } from './origin.ts';
 import { type SavedFile, writeOriginNote } from './origin-note.ts';
 
-export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
-  const { participant } = member;
+export function receivedHandlers(member: MemberContext): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
+  const { openHome } = member;
   return {
     'received.list': (request) => listReceived(member, request),
     'received.check': async ({ offerId }, caller) => {
-      await requireNotDeleted(participant, offerId);
-      const lines = await checkReceived(participant, offerId, watchFor(caller, 'check'));
+      await requireNotDeleted(openHome, offerId);
+      const lines = await checkReceived(openHome, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
     'received.save': async (request, caller) => {
       const { offerId, path, keepsExisting = false } = request;
-      await requireNotDeleted(participant, offerId);
-      const save = (target: string) => saveBought(participant, offerId, target, watchFor(caller, 'copy'));
+      await requireNotDeleted(openHome, offerId);
+      const save = (target: string) => saveBought(openHome, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, request, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
     },
     'received.export': async (request, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;
-      await requireNotDeleted(participant, offerId);
+      await requireNotDeleted(openHome, offerId);
       const target = { path, format, replaces: !keepsExisting, forPeople: !forPrograms, asRequested };
-      const { bytes, description, notes } = await exportReceived(participant, offerId, target, watchFor(caller, 'copy'));
+      const { bytes, description, notes } = await exportReceived(openHome, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, request, { path, bytes, description, notes: [...notes] });
     },
     'market.origin': async ({ offerId }) => {
-      const origin = isReceived(member, offerId) ? await originOf(participant, offerId) : null;
+      const origin = isReceived(member, offerId) ? await originOf(openHome, offerId) : null;
       if (origin === null) return null;
       const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
       return {
@@ -70,25 +70,25 @@ export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'm
 
 /** Lists received data, newest first. `older` is the data from an earlier market. Works offline. */
 export async function listReceived(
-  member: Member,
+  member: MemberContext,
   request: RequestOf<'received.list'>,
   older: readonly ReceivedView[] = [],
 ): Promise<ResponseOf<'received.list'>> {
   const { offerId, search } = request;
   const { entries: trades, rest } = await listedTrades(member, { ...request, side: 'consumer', onlyWithData: true }, {});
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
-  const orders = await member.participant.records(orderDocument);
+  const orders = await member.openHome.records(orderDocument);
   const listings = new Map<string, Listing>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing] as const)));
-  const viewsOf = async (entries: typeof all) => {
+  const describeEntries = async (entries: typeof all) => {
     const views: ReceivedView[] = [];
     for (const entry of entries)
       views.push('view' in entry ? await receivedView(member, entry.view, listings.get(entry.view.requestId)) : entry);
     return views;
   };
 
-  if (!search) return { items: await viewsOf(pageOf(all, request).items), total: all.length + rest.count };
+  if (!search) return { items: await describeEntries(pageOf(all, request).items), total: all.length + rest.count };
   const names = await searchedNames(member);
-  const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) => {
+  const found = (await describeEntries(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) => {
     const columnTexts = [...columns.map(({ name }) => name), ...(words?.slots ?? []).map(({ asks }) => asks)];
     return matches(search, listingTitle, fileName, owner, names.get(owner as Hex), words?.title, datasetId, ...columnTexts);
   });
@@ -97,22 +97,22 @@ export async function listReceived(
 
 type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
 /** Cached by offer id, because these facts never change and a search needs those of every purchase. */
-const factsCache = new WeakMap<Member, Map<string, FileFacts>>();
+const factsCache = new WeakMap<MemberContext, Map<string, FileFacts>>();
 
-async function receivedView(member: Member, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
+async function receivedView(member: MemberContext, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
   // For a sealed listing, show its title only if the owner has signed the data for it.
   // A forged chain could present any purchase as the answer to the order.
   const sealedFor = listing && sealedForOf(listing, null);
-  const listingTitle = !sealedFor || (await isReceivedFor(member.participant, offerId, sealedFor)) ? listing?.title : undefined;
+  const listingTitle = !sealedFor || (await isReceivedFor(member.openHome, offerId, sealedFor)) ? listing?.title : undefined;
   const known = factsCache.get(member) ?? new Map<string, FileFacts>();
   const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
   factsCache.set(member, known.set(offerId, facts));
   return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
 }
 
-async function fileFacts({ participant }: Member, offerId: string): Promise<FileFacts> {
-  const { original, rows, columns } = await (await participant.tables).received(offerId);
+async function fileFacts({ openHome }: MemberContext, offerId: string): Promise<FileFacts> {
+  const { original, rows, columns } = await (await openHome.tables).received(offerId);
   return {
     fileName: clipped(original?.name ?? '', 255),
     fileBytes: original?.size ?? 0,
@@ -124,12 +124,12 @@ async function fileFacts({ participant }: Member, offerId: string): Promise<File
 
 /** Writes a note next to the saved file. The note says where the data comes from. */
 export async function withNote<Saved extends SavedFile>(
-  { participant, host }: Member,
+  { openHome, host }: MemberContext,
   { offerId, note }: { readonly offerId: string; readonly note?: RequestOf<'received.save'>['note'] },
   saved: Saved,
 ): Promise<Saved> {
   if (note !== undefined)
-    await writeOriginNote(participant, offerId, saved, {
+    await writeOriginNote(openHome, offerId, saved, {
       spoken: (message) => host.translate(message, note.language),
       conditions: note.conditions,
     });

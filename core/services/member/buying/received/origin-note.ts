@@ -20,7 +20,7 @@ import { columnNotes, type Origin, originOf } from './origin.ts';
  * The parts of a note that depend on the user's language: `spoken` translates a message, and `conditions` is the translated text of the
  * request's conditions.
  */
-interface NoteWords {
+interface NoteLocalization {
   readonly spoken: (message: LocalizedText) => string;
   readonly conditions: string;
 }
@@ -39,33 +39,38 @@ export interface JoinedPurchase {
 }
 
 /** Writes the note for a file with one purchase. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
-export async function writeOriginNote(participant: TradingHome, offerId: string, file: SavedFile, words: NoteWords): Promise<void> {
-  const origin = await originOf(participant, offerId);
+export async function writeOriginNote(
+  openHome: TradingHome,
+  offerId: string,
+  file: SavedFile,
+  localization: NoteLocalization,
+): Promise<void> {
+  const origin = await originOf(openHome, offerId);
   const terms = origin?.stated.terms ?? null;
   const paragraphs = [
-    [say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`],
+    [say`${basename(file.path)} was bought with Vouchsafe in the network "${openHome.network.name}".`],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
-    [...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions}`]), ...checkLines(origin)],
+    [...(origin === null ? [] : [say`Conditions that the data meets: ${localization.conditions}`]), ...checkLines(origin)],
     origin === null ? [] : roundingLines(origin),
     file.notes ?? [],
     [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
   ];
-  const ending = terms === null ? '' : `${await indentedTerms(participant, terms, words)}\n`;
-  await writeFileAtomically(notePathOf(file.path), utf8(`${noteText(paragraphs, words)}\n${ending}`));
+  const ending = terms === null ? '' : `${await indentedTerms(openHome, terms, localization)}\n`;
+  await writeFileAtomically(notePathOf(file.path), utf8(`${noteText(paragraphs, localization)}\n${ending}`));
 }
 
 /** Writes the note for a table of several purchases. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function writeJoinedNote(
-  participant: TradingHome,
+  openHome: TradingHome,
   purchases: readonly JoinedPurchase[],
   file: SavedFile,
-  words: NoteWords,
+  localization: NoteLocalization,
 ): Promise<void> {
   const paragraphs = [
     [
-      say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`,
+      say`${basename(file.path)} was bought with Vouchsafe in the network "${openHome.network.name}".`,
       say`Its first column names the seller, and its second column has the number of the purchase.`,
-      say`Conditions that the data meets: ${words.conditions}`,
+      say`Conditions that the data meets: ${localization.conditions}`,
     ],
     file.notes ?? [],
     ...purchases.map(({ offerId, seller, origin }, index) => [
@@ -79,16 +84,16 @@ export async function writeJoinedNote(
         : say`The terms of use with the SHA-256 ${origin.stated.terms.slice(2)} apply. They are at the end of this file.`,
     ]),
   ];
-  const parts = [noteText(paragraphs, words)];
+  const parts = [noteText(paragraphs, localization)];
   for (const terms of new Set(purchases.flatMap(({ origin }) => origin.stated.terms ?? []))) {
-    const text = await indentedTerms(participant, terms, words);
-    parts.push(`${words.spoken(say`Terms of use (SHA-256 ${terms.slice(2)}):`)}\n${text}`);
+    const text = await indentedTerms(openHome, terms, localization);
+    parts.push(`${localization.spoken(say`Terms of use (SHA-256 ${terms.slice(2)}):`)}\n${text}`);
   }
   await writeFileAtomically(notePathOf(file.path), utf8(`${parts.join('\n\n')}\n`));
 }
 
 /** Joins paragraphs into a text. It removes line breaks within a line, because a title could otherwise forge a line of the note. */
-function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }: NoteWords): string {
+function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }: NoteLocalization): string {
   return paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => visibleLine(spoken(line))).join('\n'))
@@ -133,8 +138,8 @@ function tradeLines({ owner, confirmed, requirement, request, datasetId, receive
 }
 
 /** Returns the text of terms of use. The indent stops an owner's text from passing for a line of the note, such as a confirmed name. */
-async function indentedTerms(participant: TradingHome, terms: Hex, { spoken }: NoteWords): Promise<string> {
-  const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
+async function indentedTerms(openHome: TradingHome, terms: Hex, { spoken }: NoteLocalization): Promise<string> {
+  const text = await termsText(openHome, terms).then(verbatim, (error: unknown) => {
     // A restored home must fetch the text again. If that fails, the buyer still gets the file, and the note has only the terms' hash.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;

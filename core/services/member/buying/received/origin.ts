@@ -66,7 +66,7 @@ export async function provedPositions(
 ): Promise<number[] | null> {
   const stored = await documents.load(mappingDocument(offerId));
   if (stored !== undefined) return stored.positions;
-  const { words, answer } = await trade.offerWords(BigInt(offerId));
+  const { words, answer } = await trade.publishedOffer(BigInt(offerId));
   const positions = readPublishedMapping(words, requirement, answer, await loadPoseidon())?.columns.map(({ position }) => position) ?? null;
   await ifWritable(() => documents.save(mappingDocument(offerId), { version: 1, positions }));
   return positions;
@@ -82,25 +82,25 @@ export function saveOrigin(home: LocalHome, offerId: string, facts: Omit<StoredO
   return home.documents.save(originDocument(offerId), { version: 1, ...facts, receivedAtMs: home.clock.nowMs() });
 }
 
-export async function loadOrigin(participant: LocalHome, offerId: string): Promise<StoredOrigin | undefined> {
-  return participant.record(originDocument(offerId));
+export async function loadOrigin(openHome: LocalHome, offerId: string): Promise<StoredOrigin | undefined> {
+  return openHome.record(originDocument(offerId));
 }
 
 /** Returns the origin of received data, or null for a version 1 trade. */
-export async function originOf(participant: TradingHome, offerId: string): Promise<Origin | null> {
-  const stored = await participant.documents.load(originDocument(offerId));
+export async function originOf(openHome: TradingHome, offerId: string): Promise<Origin | null> {
+  const stored = await openHome.documents.load(originDocument(offerId));
   if (stored === undefined) return null;
   const { stated } = stored;
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const extent = await tables.receivedExtent(offerId);
   const { columns, seal } = await tables.received(offerId);
   const isSealed = seal !== undefined;
   // A sealed (end-to-end encrypted) offer states no row count or period.
   // The stored values come from the data itself, so comparing them would prove nothing.
   const isAsStated = isSealed ? null : stated.extent && isSameExtent(stated.extent, extent);
-  const known = await requestOfPurchase(participant, stored.requestId);
-  const positions = await whileOnline(() => provedPositions(participant, offerId, known.requirement), null);
-  const confirmed = await nameOfPurchase(participant, offerId, stored.owner);
+  const known = await requestOfPurchase(openHome, stored.requestId);
+  const positions = await whileOnline(() => provedPositions(openHome, offerId, known.requirement), null);
+  const confirmed = await nameOfPurchase(openHome, offerId, stored.owner);
   return { ...stored, ...known, confirmed, extent, isAsStated, isSealed, columns, positions };
 }
 

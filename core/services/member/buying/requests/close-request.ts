@@ -8,10 +8,10 @@ import { tradeTools } from '../../home/trade-tools.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 
 /** Closes the request. Does nothing if the request has already ended. @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*` */
-export async function closeRequest(participant: TradingHome, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
-  const { request } = await requirePublishedRequest(participant, requestId);
-  if (isPast(request.deadline, await participant.trade.timeSeconds())) return;
-  const { outbox, keysOf } = tradeTools(participant, {}, request.market);
+export async function closeRequest(openHome: TradingHome, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
+  const { request } = await requirePublishedRequest(openHome, requestId);
+  if (isPast(request.deadline, await openHome.trade.timeSeconds())) return;
+  const { outbox, keysOf } = tradeTools(openHome, {}, request.market);
   const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
   await outbox.performAgain(`close-${requestId.slice(2)}`, keysOf(pseudonymIndex).account, call);
   // The contract sets the deadline to the current second, so the request counts as closed only once that second has passed.

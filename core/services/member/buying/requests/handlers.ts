@@ -6,7 +6,7 @@
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import { requirementWordsView } from '../../../../operations/requests.ts';
+import { requirementDescriptionView } from '../../../../operations/requests.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
 import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
@@ -15,24 +15,24 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import { exportPurchases } from '../../history/trades/request-export.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { timeNow } from '../../market/requests/views.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { closeRequest } from './close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
 import { requireOwnRequest, saveRequestDraft } from './publish-request.ts';
 
-export function requestHandlers(member: Member) {
-  const { participant } = member;
+export function requestHandlers(member: MemberContext) {
+  const { openHome } = member;
   return {
     'requirement.export': (request, caller) => exportPurchases(member, request, caller),
     'requirement.mine': (request, { isCommand }) => {
-      if (isCommand) requireUpgraded(participant);
+      if (isCommand) requireUpgraded(openHome);
       return listOwnRequests(member, request);
     },
     'requirement.get': ({ requestId }, { isCommand }) =>
       requestView(member, requestId as Hex).catch((error: unknown) => {
         throw !isCommand && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
       }),
-    'requirement.check': async ({ words }) => ({ problem: (await requirementProblem(participant, words))?.sentences.what ?? null }),
+    'requirement.check': async ({ words }) => ({ problem: (await requirementProblem(openHome, words))?.sentences.what ?? null }),
     'requirement.publish': (request, context) => publish(member, request, context),
     'requirement.continue': (request, context) => resume(member, request.requestId as Hex, context),
     'requirement.discard': ({ requestId }) => discard(member, requestId as Hex),
@@ -41,11 +41,11 @@ export function requestHandlers(member: Member) {
 }
 
 /** Saves a request, and publishes it unless it is only a draft. @throws AppError `EXCLUSIVITY_TOO_SHORT` */
-async function publish(member: Member, request: RequestOf<'requirement.publish'>, context: CallContext) {
-  const { participant } = member;
-  requireUpgraded(participant);
+async function publish(member: MemberContext, request: RequestOf<'requirement.publish'>, context: CallContext) {
+  const { openHome } = member;
+  requireUpgraded(openHome);
   const { price, pseudonymIndex, checkOnDelivery } = request;
-  const now = context.isCommand ? await participant.trade.timeSeconds() : await timeNow(member);
+  const now = context.isCommand ? await openHome.trade.timeSeconds() : await timeNow(member);
   const deadline = Number(now) + request.days * DAY_SECONDS;
   if (request.exclusiveUntil !== undefined && request.exclusiveUntil <= deadline)
     throw new AppError(
@@ -60,11 +60,11 @@ async function publish(member: Member, request: RequestOf<'requirement.publish'>
 
   const exclusiveUntil = request.exclusiveUntil ?? (request.exclusiveDays === 0 ? 0 : deadline + request.exclusiveDays * DAY_SECONDS);
   // Text that was pasted into a form can contain invisible characters.
-  const words = context.isCommand ? request.words : requirementWordsView.parse(request.words);
+  const requirement = context.isCommand ? request.words : requirementDescriptionView.parse(request.words);
   const lacksCoins = request.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
   const work = await saveRequestDraft(
-    participant,
-    words,
+    openHome,
+    requirement,
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
     // Commands must be online to save a draft. Otherwise a script would repeat its failed command, and publish the request twice.
@@ -74,34 +74,34 @@ async function publish(member: Member, request: RequestOf<'requirement.publish'>
   return request.draft ? { ...storedRequestView(member, work, now), lacksCoins } : resume(member, work.requestId, context);
 }
 
-async function balanceOf({ participant }: Member, pseudonymIndex: number): Promise<bigint> {
-  const { address } = participant.keysOf(pseudonymIndex).account;
-  return (await participant.coins(address)) + (await participant.trade.balanceOf(address));
+async function balanceOf({ openHome }: MemberContext, pseudonymIndex: number): Promise<bigint> {
+  const { address } = openHome.keysOf(pseudonymIndex).account;
+  return (await openHome.coins(address)) + (await openHome.trade.balanceOf(address));
 }
 
 /** Runs the job that publishes a saved request. @throws AppError `REQUIREMENT_UNKNOWN` */
-async function resume(member: Member, requestId: Hex, context: CallContext) {
-  requireUpgraded(member.participant);
-  await requireOwnRequest(member.participant, requestId);
+async function resume(member: MemberContext, requestId: Hex, context: CallContext) {
+  requireUpgraded(member.openHome);
+  await requireOwnRequest(member.openHome, requestId);
   await member.agenda.attend(requestJob(requestId), context);
   return requestView(member, requestId);
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_NOT_A_DRAFT` */
-async function discard(member: Member, requestId: Hex) {
-  await requireOwnRequest(member.participant, requestId);
+async function discard(member: MemberContext, requestId: Hex) {
+  await requireOwnRequest(member.openHome, requestId);
   // Check before removing the job, so that the job keeps running if discarding is refused.
   // Check again afterwards, because the job may send the request while it is stopping.
   await requireDraft(member, requestId);
   await member.agenda.remove(requestJob(requestId));
   await requireDraft(member, requestId);
-  await member.participant.documents.remove(requestDocument(requestId));
+  await member.openHome.documents.remove(requestDocument(requestId));
   member.changed('requirements');
   return {};
 }
 
-async function requireDraft(member: Member, requestId: Hex): Promise<void> {
-  const isSent = await member.participant.outbox.has(`publish-${requestId.slice(2)}`);
+async function requireDraft(member: MemberContext, requestId: Hex): Promise<void> {
+  const isSent = await member.openHome.outbox.has(`publish-${requestId.slice(2)}`);
   if (isSent || (await loadOwnRequest(member, requestId))?.state === 'published')
     throw new AppError(
       'REQUIREMENT_NOT_A_DRAFT',
@@ -115,7 +115,7 @@ async function requireDraft(member: Member, requestId: Hex): Promise<void> {
 }
 
 /** Closes a published request before its deadline. @throws AppError `REQUIREMENT_UNKNOWN` */
-async function close(member: Member, requestId: Hex) {
+async function close(member: MemberContext, requestId: Hex) {
   const work = await loadOwnRequest(member, requestId);
   if (work?.state !== 'published')
     throw new AppError('REQUIREMENT_UNKNOWN', {
@@ -123,8 +123,8 @@ async function close(member: Member, requestId: Hex) {
       consequence: 'Nothing was changed.',
       remedy: 'Look up the id in the list, and try again.',
     });
-  await closeRequest(member.participant, work);
-  await member.participant.documents.save(requestDocument(requestId), { ...work, isClosed: true });
+  await closeRequest(member.openHome, work);
+  await member.openHome.documents.save(requestDocument(requestId), { ...work, isClosed: true });
   return {};
 }
 

@@ -15,7 +15,7 @@ import { memoized, revisionsOf } from '../../home/memo.ts';
 import { orStoredIndex } from '../../home/stored-index.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { offerCount, publishedRequestView, timeNow } from '../../market/requests/views.ts';
-import { blockingErrorOf, isQueued, type Member, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member.ts';
 import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
@@ -35,18 +35,21 @@ export function matchesRequestQuery(
   return (filter === undefined || waits) && (!search || matches(search, ...texts()));
 }
 
-export async function listOwnRequests(member: Member, query: RequestOf<'requirement.mine'>): Promise<ResponseOf<'requirement.mine'>> {
-  const { participant } = member;
-  const { index } = participant;
-  const works = await requests(participant);
+export async function listOwnRequests(
+  member: MemberContext,
+  query: RequestOf<'requirement.mine'>,
+): Promise<ResponseOf<'requirement.mine'>> {
+  const { openHome } = member;
+  const { index } = openHome;
+  const works = await requests(openHome);
   const isStored = query.stored === true || works.length === 0;
-  const now = isStored ? BigInt(Math.floor(participant.clock.nowMs() / 1000)) : await timeNow(member);
-  const filter = { openAt: now, buyers: participant.pseudonyms.map(({ address }) => address) };
+  const now = isStored ? BigInt(Math.floor(openHome.clock.nowMs() / 1000)) : await timeNow(member);
+  const filter = { openAt: now, buyers: openHome.pseudonyms.map(({ address }) => address) };
   // The number of open requests is part of the cache key, because no chain event announces that a request has expired.
   const counted = isStored ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
 
-  const inputs = counted ? [works, revisionsOf(participant).own, counted.total] : [works, now];
-  const { rows, open } = await ownRows(participant, inputs, async () => {
+  const inputs = counted ? [works, revisionsOf(openHome).own, counted.total] : [works, now];
+  const { rows, open } = await ownRows(openHome, inputs, async () => {
     const offers = new Map<Hex, number>();
     if (counted)
       for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
@@ -68,31 +71,31 @@ export async function listOwnRequests(member: Member, query: RequestOf<'requirem
   return { items: await Promise.all(views), total, all: rows.length, open };
 }
 
-export function loadOwnRequest({ participant }: Member, requestId: Hex): Promise<RequestWork | undefined> {
-  return participant.documents.load(requestDocument(requestId));
+export function loadOwnRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWork | undefined> {
+  return openHome.documents.load(requestDocument(requestId));
 }
 
 /** Returns a request of any member. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE` */
-export async function requestView(member: Member, requestId: Hex): Promise<RequirementView> {
+export async function requestView(member: MemberContext, requestId: Hex): Promise<RequirementView> {
   const work = await loadOwnRequest(member, requestId);
   if (work !== undefined && work.state !== 'published') return storedRequestView(member, work, 0n);
   const now = await timeNow(member);
   return work === undefined
-    ? publishedRequestView(member, await requirePublishedRequest(member.participant, requestId), now)
+    ? publishedRequestView(member, await requirePublishedRequest(member.openHome, requestId), now)
     : ownRequestView(member, work, now);
 }
 
-async function ownRequestView(member: Member, work: RequestWork, now: bigint): Promise<RequirementView> {
-  const { participant } = member;
+async function ownRequestView(member: MemberContext, work: RequestWork, now: bigint): Promise<RequirementView> {
+  const { openHome } = member;
   const stored = storedRequestView(member, work, now);
   if (work.state !== 'published') return stored;
-  const request = await whileOnline(() => orStoredIndex(participant, () => participant.trade.request(work.requestId)), null);
+  const request = await whileOnline(() => orStoredIndex(openHome, () => openHome.trade.request(work.requestId)), null);
   if (request === null) return stored;
   const { publishedInBlock, obstacle, words } = stored;
   return { ...(await publishedRequestView(member, { request, requirement: words }, now)), publishedInBlock, obstacle };
 }
 
-export function storedRequestView(member: Member, work: RequestWork, now: bigint): RequirementView {
+export function storedRequestView(member: MemberContext, work: RequestWork, now: bigint): RequirementView {
   const { requestId, buyer } = work;
   const { price, deadline, exclusiveUntil, everyReading } = work.terms;
   return {
@@ -100,7 +103,7 @@ export function storedRequestView(member: Member, work: RequestWork, now: bigint
     state: work.state !== 'published' ? work.state : work.isClosed || isPast(deadline, now) ? 'closed' : 'open',
     mine: true,
     closable: false,
-    marketClosed: isMarketClosed(member.participant, work),
+    marketClosed: isMarketClosed(member.openHome, work),
     publisher: buyer,
     words: requirementOf(work),
     terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil, checkOnDelivery: !everyReading },

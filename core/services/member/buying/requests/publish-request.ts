@@ -27,7 +27,7 @@ import {
 import type { Watch } from '../../../../sharing/watch.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { advance } from '../../../../sharing/workflow.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { guarded, provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
@@ -35,20 +35,20 @@ import { requirementProblem } from '../../market/requests/requirement-check.ts';
 
 /** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
 export async function saveRequestDraft(
-  participant: Participant,
+  openHome: OpenHome,
   requirement: Requirement,
   terms: StoredTerms,
   pseudonymIndex: number,
   { worksOffline = false } = {},
 ): Promise<RequestWork> {
-  if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
-  const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
-  const problem = await requirementProblem(participant, requirement);
+  if (requirement.named && openHome.network.authorities === undefined) throw namesUnsupported();
+  const work = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), requirement, terms);
+  const problem = await requirementProblem(openHome, requirement);
   if (problem !== null) throw problem;
   // This check can be skipped offline, because the market checks the membership again when the request is sent.
-  const requireLive = () => participant.membership.requireLive(pseudonymIndex, 'consumer');
+  const requireLive = () => openHome.membership.requireLive(pseudonymIndex, 'consumer');
   await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());
-  await participant.documents.save(requestDocument(work.requestId), work);
+  await openHome.documents.save(requestDocument(work.requestId), work);
   return work;
 }
 
@@ -60,25 +60,25 @@ export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex
 }
 
 /** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
-  return publishDraft(participant, await requireOwnRequest(participant, requestId), watch);
+export async function publishRequest(openHome: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
+  return publishDraft(openHome, await requireOwnRequest(openHome, requestId), watch);
 }
 
 /**
  * Proves and publishes a draft. `guard` is an optional check that runs just before the transaction is signed.
  * With a guard, the request is stored only once it is published, so that nothing can resume the draft without that check.
  */
-export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
+export async function publishDraft(openHome: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
   const { requestId } = work;
   // The request's id derives from a market's address, so publish on the market for which the request was drafted.
-  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
+  const tools = tradeTools(openHome, watch, marketOfRequest(openHome, work));
   const prove = async () => {
     const hash = await loadPoseidon();
     const requirement = requirementOf(work);
-    const example = exampleFor(requirement, participant.random, hash);
+    const example = exampleFor(requirement, openHome.random, hash);
     if (example === null) throw impossibleRequirement();
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
-    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
+    return proveStatement(openHome.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
   };
 
   const machine = requestMachine(guarded(tools, 'publish', guard), prove);
@@ -90,12 +90,12 @@ export async function publishDraft(participant: TradingHome, work: RequestWork, 
  * Whether a request is on an old market contract, where it gets no more offers.
  * Such a market dates from before the key service (PKG) was split among several authorities. Works offline.
  */
-export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
-  const market = marketOfRequest(participant, work);
-  return market !== undefined && isEarlierMarket(participant.network, market);
+export function isMarketClosed(openHome: LocalHome, work: RequestWork): boolean {
+  const market = marketOfRequest(openHome, work);
+  return market !== undefined && isEarlierMarket(openHome.network, market);
 }
 
 /** Lists the user's own requests. */
-export function requests(participant: LocalHome): Promise<RequestWork[]> {
-  return participant.records(requestDocument);
+export function requests(openHome: LocalHome): Promise<RequestWork[]> {
+  return openHome.records(requestDocument);
 }

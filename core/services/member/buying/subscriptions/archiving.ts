@@ -12,7 +12,7 @@ import { hasDocument } from '../../../../sharing/documents.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { conversionTask } from '../../work/conversion-task.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts';
 import { unarchivedPurchases } from '../purchases/purchases.ts';
 import type { Subscription } from './subscription.ts';
@@ -28,28 +28,33 @@ const SHOWN_MIN = 1000;
 const statesWithoutKey: readonly BoughtWork['state'][] = ['found', 'fetched', 'bought'];
 
 /** Archives the finished deliveries of all subscriptions, if at least `least` are waiting. */
-export async function archiveFinished(member: Member, all: readonly Subscription[], signal: AbortSignal, least = BATCH): Promise<void> {
-  const { participant } = member;
-  const archive = archiveOf(participant.home);
-  const works = await unarchivedPurchases(participant);
+export async function archiveFinished(
+  member: MemberContext,
+  all: readonly Subscription[],
+  signal: AbortSignal,
+  least = BATCH,
+): Promise<void> {
+  const { openHome } = member;
+  const archive = archiveOf(openHome.home);
+  const works = await unarchivedPurchases(openHome);
   // A crash or a restored backup can leave a delivery in both the archive and the documents.
   if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
   // Earlier releases left the ciphertexts of finished purchases. Deleting them first makes room on a full disk.
-  await dropCiphertexts(participant, works.filter(isFinished), signal);
+  await dropCiphertexts(openHome, works.filter(isFinished), signal);
 
-  const periods = await participant.index.reading(() => waitingPeriods(member, all));
+  const periods = await openHome.index.reading(() => waitingPeriods(member, all));
   const undecryptable = works.filter(({ offerId, state }) => periods.has(offerId) && statesWithoutKey.includes(state));
-  await dropCiphertexts(participant, undecryptable, signal);
+  await dropCiphertexts(openHome, undecryptable, signal);
 
   const waiting = [...periods];
   if (waiting.length < least) return;
-  await participant.prepareFolders();
-  const task = waiting.length >= SHOWN_MIN ? conversionTask(participant.home, member.host, 'archive') : undefined;
+  await openHome.prepareFolders();
+  const task = waiting.length >= SHOWN_MIN ? conversionTask(openHome.home, member.host, 'archive') : undefined;
   try {
     for (let done = 0; done < waiting.length; done += BATCH) {
       signal.throwIfAborted();
       task?.onProgress(done, waiting.length);
-      await participant.archive(await deliveriesOf(member, waiting.slice(done, done + BATCH)));
+      await openHome.archive(await deliveriesOf(member, waiting.slice(done, done + BATCH)));
       await setImmediate();
     }
   } catch (error) {
@@ -62,19 +67,19 @@ export async function archiveFinished(member: Member, all: readonly Subscription
 }
 
 /** Returns the period of each offer that can be archived. An offer that the user bought from another owner or feed is left out. */
-async function waitingPeriods({ participant }: Member, all: readonly Subscription[]): Promise<Map<string, number>> {
-  const archive = archiveOf(participant.home);
+async function waitingPeriods({ openHome }: MemberContext, all: readonly Subscription[]): Promise<Map<string, number>> {
+  const archive = archiveOf(openHome.home);
   const waiting = new Map<string, number>();
   for (const subscription of all) {
     const { books, subscribed, blockSeconds } = await subscription.snapshot();
     const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
     for (const { offerId, period } of books.unarchived) {
       if (!delivered.has(offerId) || archive.has(offerId)) continue;
-      const work = await participant.record(boughtDocument(offerId));
+      const work = await openHome.record(boughtDocument(offerId));
       // A restored home may lack the key of an old delivery, even if it could still download the encrypted file.
       // Such a delivery is finished once the network stops giving out the key.
-      const lacksKey = work ? statesWithoutKey.includes(work.state) : !(await hasDocument(participant.documents, boughtDocument(offerId)));
-      const unopened = lacksKey ? await participant.trade.offer(BigInt(offerId)) : null;
+      const lacksKey = work ? statesWithoutKey.includes(work.state) : !(await hasDocument(openHome.documents, boughtDocument(offerId)));
+      const unopened = lacksKey ? await openHome.trade.offer(BigInt(offerId)) : null;
       if (isFinished(work) || (unopened !== null && !isServed(unopened, BigInt(blockSeconds)))) waiting.set(offerId, period);
     }
     await setImmediate();
@@ -82,8 +87,8 @@ async function waitingPeriods({ participant }: Member, all: readonly Subscriptio
   return waiting;
 }
 
-function deliveriesOf({ participant }: Member, periods: readonly [offerId: string, period: number][]): Promise<FinishedDelivery[]> {
-  return participant.index.read((tables) =>
+function deliveriesOf({ openHome }: MemberContext, periods: readonly [offerId: string, period: number][]): Promise<FinishedDelivery[]> {
+  return openHome.index.read((tables) =>
     periods.flatMap(([offerId, period]) => {
       const offer = tables.offer(BigInt(offerId));
       if (offer?.state !== 'paid') return [];

@@ -42,7 +42,7 @@ export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscription
 export class Bookkeeper {
   /** Stops following the index. */
   readonly close: () => void;
-  readonly #participant: ReadingHome;
+  readonly #openHome: ReadingHome;
   readonly #archive: Archive;
   readonly #account: ChainAccount;
   readonly #listingId: Hex;
@@ -55,9 +55,9 @@ export class Bookkeeper {
    */
   #kept: KeptPeriod[] | undefined;
 
-  constructor(participant: ReadingHome, account: ChainAccount, listingId: Hex) {
-    const { home, index } = participant;
-    this.#participant = participant;
+  constructor(openHome: ReadingHome, account: ChainAccount, listingId: Hex) {
+    const { home, index } = openHome;
+    this.#openHome = openHome;
     this.#archive = archiveOf(home);
     this.#account = account;
     this.#listingId = listingId;
@@ -78,8 +78,8 @@ export class Bookkeeper {
 
   /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
   async read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
-    this.#kept ??= await keptPeriods(this.#participant, this.#account.address, this.#listingId);
-    return this.#participant.index.read((tables, { seconds, hash }) => {
+    this.#kept ??= await keptPeriods(this.#openHome, this.#account.address, this.#listingId);
+    return this.#openHome.index.read((tables, { seconds, hash }) => {
       const known = this.#books;
       // Drop the cached books until this update has succeeded, so that a failure cannot leave them with half of a block applied.
       this.#books = undefined;

@@ -8,7 +8,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { isStoppedOnChain, limitsOf } from '../../../../sharing/listings/buyer-rules.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';
@@ -26,17 +26,27 @@ export function requireNotStopped(snapshot: Snapshot): Snapshot {
   throw cannotBuy('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
 }
 
-export async function changeLimits({ participant }: Member, subscription: Subscription, request: Change, caller: Caller): Promise<void> {
+export async function changeLimits(
+  { openHome }: MemberContext,
+  subscription: Subscription,
+  request: Change,
+  caller: Caller,
+): Promise<void> {
   const snapshot = requireNotStopped(await subscription.adoptVersion());
   const limits = changedLimits(snapshot, subscription.record.listing, request);
-  await requireNotBoughtBefore(participant, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
+  await requireNotBoughtBefore(openHome, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
   await subscription.save({ limits });
   await subscription.task.mutex(() => subscription.reconcileRequests(caller));
 }
 
 /** Switches to a newer version of the listing. For the current version, it changes only the limits. */
-export async function acceptVersion(member: Member, subscription: Subscription, request: RequestOf<'subscription.accept'>, caller: Caller) {
-  const { participant } = member;
+export async function acceptVersion(
+  member: MemberContext,
+  subscription: Subscription,
+  request: RequestOf<'subscription.accept'>,
+  caller: Caller,
+) {
+  const { openHome } = member;
   const snapshot = requireNotStopped(await subscription.adoptVersion());
   const { listing: current, pseudonymIndex, fleet } = subscription.record;
   if (request.version === current.version && request.price === current.price) return changeLimits(member, subscription, request, caller);
@@ -51,12 +61,12 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
       say`Keep your version.`,
     );
   if (fleet !== undefined) requireFit(fleet, listing, say`Keep your version.`);
-  const problem = await requirementProblem(participant, listing.conditions);
+  const problem = await requirementProblem(openHome, listing.conditions);
   if (problem !== null) throw problem;
 
   // If the feed was free so far, the user must choose a budget for a version that has a price.
   const limits = changedLimits(snapshot, listing, current.price === '0' ? { budget: request.budget ?? '0' } : request);
-  await agreeToListing(participant, listing);
+  await agreeToListing(openHome, listing);
   await subscription.save({ listing, limits });
   await subscription.task.mutex(() => subscription.reconcileRequests(caller));
 }

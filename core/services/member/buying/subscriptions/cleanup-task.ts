@@ -9,15 +9,15 @@ import { isAppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { archiveFinished } from './archiving.ts';
 import { dropExpired } from './retention.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 3_600_000;
 
-export function cleanupTask(member: Member, all: readonly Subscription[]): Task {
-  const { home, clock, index } = member.participant;
+export function cleanupTask(member: MemberContext, all: readonly Subscription[]): Task {
+  const { home, clock, index } = member.openHome;
   const clockWatch = new ClockWatch(home, clock);
   /** Each step runs even if another fails: one unreachable table must not let the disk fill up. */
   const run = async (signal: AbortSignal) => {

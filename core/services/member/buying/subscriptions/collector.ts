@@ -13,7 +13,7 @@ import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { isCsvPath } from '../../../../operations/destination.ts';
-import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { coveredRange, paymentsCovered, refusalOfPaid, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
@@ -21,7 +21,7 @@ import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { type Member, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';
@@ -30,7 +30,7 @@ import { feedOffer } from './bookkeeper.ts';
 import { readBoughtVersion } from './bought-versions.ts';
 import { type Delivered, withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
-import { type Demands, misfitIn, suppliedColumns } from './fleet-rules.ts';
+import { type FleetRequirements, misfitIn, suppliedColumns } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
 import type { TemplateChecks } from './template-checks.ts';
@@ -53,7 +53,7 @@ export class Collector implements TableWriter {
   readonly gaps = new Map<number, LocalizedText | null>();
   /** The periods that were written to the table, or may have been by a failed attempt, and still need a `delivery` event. */
   readonly written = new Set<number>();
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #checks: TemplateChecks;
   /**
    * The free periods that a fleet's table already has from another feed of the same machine.
@@ -66,7 +66,7 @@ export class Collector implements TableWriter {
   #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
-  readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
+  readonly #beforeUpkeep: (snapshot: SubscriptionSnapshot) => Promise<void>;
   #watched: Watched | undefined;
   /** The id of the table's last snapshot that was seen to have all of `#held`. */
   #snapshotId: string | undefined;
@@ -79,7 +79,7 @@ export class Collector implements TableWriter {
   #filledCount = 0;
 
   /** `beforeUpkeep` runs before a compaction, while each new delivery still has a file of its own. */
-  constructor(member: Member, checks: TemplateChecks, beforeUpkeep: (standing: Standing) => Promise<void>) {
+  constructor(member: MemberContext, checks: TemplateChecks, beforeUpkeep: (snapshot: SubscriptionSnapshot) => Promise<void>) {
     this.#member = member;
     this.#checks = checks;
     this.#beforeUpkeep = beforeUpkeep;
@@ -141,11 +141,11 @@ export class Collector implements TableWriter {
     const target = this.#table?.target;
     if (target?.path !== into || !this.#held.has(period)) return null;
     if (isCsvPath(into)) return [into];
-    const { participant, closing: signal } = this.#member;
+    const { openHome, closing: signal } = this.#member;
     // Ask the table about a delivery from an earlier run, because a compaction may have merged its file into another.
     const names = this.written.has(period)
       ? [periodFileName(period, machineKey(target.fleet?.machine))]
-      : await withTableLock(participant, target, (tables) => tables.deliveryFiles(target, period, { signal }));
+      : await withTableLock(openHome, target, (tables) => tables.deliveryFiles(target, period, { signal }));
     return names.length === 0 ? null : names.map((name) => (target.bucket === null ? join(into, name) : `${into}/${name}`));
   }
 
@@ -160,29 +160,29 @@ export class Collector implements TableWriter {
   }
 
   /** Fetches the paid periods that the home lacks, and writes those that the table lacks. */
-  async fill(standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
-    const count = standing.books.paidCount();
-    const covered = coveredRange(standing);
-    const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
+  async fill(snapshot: SubscriptionSnapshot, record: SubscriptionRecord, caller: Caller): Promise<void> {
+    const count = snapshot.books.paidCount();
+    const covered = coveredRange(snapshot);
+    const unarchived = snapshot.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
-    await this.#checks.update(standing, (payment) => this.#isFetched(payment), caller.signal);
+    await this.#checks.update(snapshot, (payment) => this.#isFetched(payment), caller.signal);
 
     const watched = await this.#follow(record);
     if (this.#fillTask !== undefined) watched?.watcher.start();
-    const fresh = watched === undefined ? [] : this.#lacking(standing).filter(({ period }) => !this.gaps.get(period));
+    const fresh = watched === undefined ? [] : this.#lacking(snapshot).filter(({ period }) => !this.gaps.get(period));
     // Mark the new periods as gaps first, so that they show even if the table cannot be reached.
     if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
-    if (watched !== undefined && (this.#isStale || fresh.length > 0)) await this.#reconcile(watched, standing, record, caller);
+    if (watched !== undefined && (this.#isStale || fresh.length > 0)) await this.#reconcile(watched, snapshot, record, caller);
     this.#filledCount = count;
   }
 
   /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
-  async inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
+  async inspect(snapshot: SubscriptionSnapshot, record: SubscriptionRecord): Promise<void> {
     const watched = await this.#follow(record);
     if (watched === undefined) return;
-    const payments = paymentsCovered(standing, this.#held);
-    if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, standing, record);
+    const payments = paymentsCovered(snapshot, this.#held);
+    if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, snapshot, record);
   }
 
   /** Registers with the watcher of the subscription's current table, and unregisters from the previous watcher if the table has changed. */
@@ -197,8 +197,8 @@ export class Collector implements TableWriter {
   }
 
   /** Returns the fetched payments that the table is not known to have. Those paid since the fetch wait for the next fill. */
-  #lacking(standing: Standing): PaidPeriod[] {
-    return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment) && !this.#repeated.has(payment.period));
+  #lacking(snapshot: SubscriptionSnapshot): PaidPeriod[] {
+    return paymentsCovered(snapshot, this.#held).filter((payment) => this.#isFetched(payment) && !this.#repeated.has(payment.period));
   }
 
   #isFetched(payment: PaidPeriod): boolean {
@@ -209,9 +209,9 @@ export class Collector implements TableWriter {
    * Writes the missing deliveries, and then repairs or compacts the table.
    * Writing comes first, so that a failed compaction delays no delivery.
    */
-  async #reconcile(watched: Watched, standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
+  async #reconcile(watched: Watched, snapshot: SubscriptionSnapshot, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const { target, watcher } = watched;
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { signal } = caller;
     const { fleet } = record;
     const checkOf = fleet && ((delivery: Delivered) => this.#checks.written(delivery, fleet.template));
@@ -219,8 +219,8 @@ export class Collector implements TableWriter {
     this.#isStale = true;
     for (let step = 0; step < STEPS_MAX; step++) {
       signal.throwIfAborted();
-      const payments = this.#lacking(standing);
-      const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, standing, record, signal);
+      const payments = this.#lacking(snapshot);
+      const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, snapshot, record, signal);
       if (damaged.length > 0) watcher.reportDamage(damaged);
       if (await this.findLosses(snapshotId, signal)) continue;
 
@@ -229,9 +229,9 @@ export class Collector implements TableWriter {
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
       for (const { period } of paid) this.written.add(period);
       const options = { signal, onProgress: progressOf('copy', caller.onProgress), checkOf };
-      if (paid.length > 0) await writeDeliveries(participant, target, paid, options);
+      if (paid.length > 0) await writeDeliveries(openHome, target, paid, options);
       else if (needsUpkeep) {
-        await this.#beforeUpkeep(standing);
+        await this.#beforeUpkeep(snapshot);
         if (!(await watcher.maintain(this, target, signal))) break;
       } else break;
     }
@@ -257,7 +257,7 @@ export class Collector implements TableWriter {
   async #compare(
     { target, watcher }: Watched,
     payments: readonly PaidPeriod[],
-    standing: Standing,
+    snapshot: SubscriptionSnapshot,
     record: SubscriptionRecord,
     signal?: AbortSignal,
   ) {
@@ -274,13 +274,13 @@ export class Collector implements TableWriter {
     if (holdings.otherName !== null) for (const period of missing) this.gaps.set(period, knownAs(holdings.otherName));
     for (const period of holdings.taken) {
       this.gaps.set(period, takenText);
-      if (!standing.subscribed.isFree) continue;
+      if (!snapshot.subscribed.isFree) continue;
       this.#repeated.add(period);
       this.gaps.delete(period);
       missing.delete(period);
     }
     for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
-      this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet));
+      this.gaps.set(payment.period, await this.whyLeftOut(payment, snapshot, record, record.fleet));
     return holdings;
   }
 
@@ -297,17 +297,22 @@ export class Collector implements TableWriter {
    * Returns why a paid period must not be written to a table, or null if it may be.
    * Its data may be absent, have been bought against the purchase rules, or not fit `fleet`.
    */
-  async whyLeftOut(payment: PaidPeriod, standing: Standing, record: SubscriptionRecord, fleet?: Demands): Promise<LocalizedText | null> {
-    const { participant } = this.#member;
+  async whyLeftOut(
+    payment: PaidPeriod,
+    snapshot: SubscriptionSnapshot,
+    record: SubscriptionRecord,
+    fleet?: FleetRequirements,
+  ): Promise<LocalizedText | null> {
+    const { openHome } = this.#member;
     const { offerId, period, version } = payment;
-    const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
+    const absence = await whyAbsent(openHome, offerId, sealedForOf(record.listing, period));
     if (absence !== null) return this.failures.get(offerId) ?? absence;
     const supplied = fleet && suppliedColumns(fleet.template, record.listing);
-    const title = supplied === undefined ? null : await (await participant.tables).misfitColumn(offerId, supplied);
+    const title = supplied === undefined ? null : await (await openHome.tables).misfitColumn(offerId, supplied);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
 
     const refusalUnder = async (listing: Listing) =>
-      (await (payment.kept ? refusalOfKept : refusalOfSale)(participant, payment, standing, listing)) ??
+      (await (payment.kept ? refusalOfKept : refusalOfSale)(openHome, payment, snapshot, listing)) ??
       (fleet ? misfitIn(fleet, listing) : null);
     // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
     const refusal = await refusalUnder(record.listing);
@@ -324,7 +329,7 @@ export class Collector implements TableWriter {
   async #readVersion(record: SubscriptionRecord, version: number): Promise<Listing | AppError> {
     let found = this.#versions.get(version);
     try {
-      found ??= await readBoughtVersion(this.#member.participant, record, version);
+      found ??= await readBoughtVersion(this.#member.openHome, record, version);
     } catch (error) {
       if (!isAppError(error) || !error.code.startsWith('LISTING_')) throw error;
       found = error;
@@ -334,11 +339,16 @@ export class Collector implements TableWriter {
   }
 }
 
-async function refusalOfSale(participant: ReadingHome, { offerId, subscriptionId }: PaidPeriod, standing: Standing, listing: Listing) {
-  const offer = await participant.index.read((tables) => {
+async function refusalOfSale(
+  openHome: ReadingHome,
+  { offerId, subscriptionId }: PaidPeriod,
+  snapshot: SubscriptionSnapshot,
+  listing: Listing,
+) {
+  const offer = await openHome.index.read((tables) => {
     const indexed = tables.offer(BigInt(offerId));
     assert(indexed !== undefined, 'a paid delivery must have an offer');
     return feedOffer(tables, indexed, subscriptionId);
   });
-  return refusalOfPaid(offer, standing, listing) ?? refusalOfSealed(participant, offer, listing);
+  return refusalOfPaid(offer, snapshot, listing) ?? refusalOfSealed(openHome, offer, listing);
 }

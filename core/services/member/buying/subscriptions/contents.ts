@@ -16,22 +16,22 @@ const MEASURED_MAX = 100;
 
 /** Measures the deliveries of one subscription. The caller must first check that a delivery's data is in the home. */
 export class Contents {
-  readonly #participant: LocalHome;
+  readonly #openHome: LocalHome;
   readonly #versions: Versions;
   readonly #measured = new Map<string, ColumnCoverage[]>();
 
-  constructor(participant: LocalHome, versions: Versions) {
-    this.#participant = participant;
+  constructor(openHome: LocalHome, versions: Versions) {
+    this.#openHome = openHome;
     this.#versions = versions;
   }
 
   async outline(offerId: string): Promise<{ rows: number; rounding: Sentence[] }> {
-    const { rows, columns } = await (await this.#participant.tables).received(offerId);
+    const { rows, columns } = await (await this.#openHome.tables).received(offerId);
     return { rows, rounding: columns.flatMap((column) => roundingNote(column) ?? []) };
   }
 
   async isRoundedToFit(offerId: string): Promise<boolean> {
-    return (await this.#participant.tables).isRoundedToFit(offerId);
+    return (await this.#openHome.tables).isRoundedToFit(offerId);
   }
 
   /** Measures each column's coverage against what the listing promised, in the version under which the period was bought. */
@@ -39,7 +39,7 @@ export class Contents {
     const known = this.#measured.get(offerId);
     if (known !== undefined) return known;
     const promised = { ...(await this.#versions.read(version)), cadence };
-    const columns = await (await this.#participant.tables).receivedCoverage(offerId, promised, period);
+    const columns = await (await this.#openHome.tables).receivedCoverage(offerId, promised, period);
     if (this.#measured.size >= MEASURED_MAX) this.#measured.clear();
     this.#measured.set(offerId, columns);
     return columns;

@@ -5,13 +5,13 @@
  */
 
 import { english } from '../../../../base/sentence.ts';
-import { paymentsCovered, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Collector } from './collector.ts';
 import type { Contents } from './contents.ts';
@@ -27,10 +27,10 @@ interface SubscriptionPort {
 
 export class DeliveryEvents {
   isLatestRounded = false;
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #subscription: SubscriptionPort;
 
-  constructor(member: Member, subscription: SubscriptionPort) {
+  constructor(member: MemberContext, subscription: SubscriptionPort) {
     this.#member = member;
     this.#subscription = subscription;
   }
@@ -39,29 +39,29 @@ export class DeliveryEvents {
    * On the first call for a subscription, marks all periods paid so far as announced.
    * Call this before buying, because a newly bought period would otherwise get no event.
    */
-  async begin({ books }: Standing): Promise<void> {
+  async begin({ books }: SubscriptionSnapshot): Promise<void> {
     if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
   }
 
   /** Announces the new deliveries that have arrived, and those that were written again. */
-  async send(standing: Standing): Promise<void> {
+  async send(snapshot: SubscriptionSnapshot): Promise<void> {
     const { task, collector } = this.#subscription;
     // A one-off command has no event log, so new deliveries are announced by the next `vouchsafe run`.
     if (!task.isActive) return;
-    await this.begin(standing);
+    await this.begin(snapshot);
 
     const { record } = this.#subscription;
     const announced = new PeriodSet(record.announced);
     const countBefore = announced.size;
     const unchanged = new PeriodSet(record.announced);
     for (const period of collector.written) unchanged.delete(period);
-    const due = paymentsCovered(standing, unchanged);
+    const due = paymentsCovered(snapshot, unchanged);
 
     for (const payment of due.sort((left, right) => left.period - right.period)) {
       const files = await collector.filesOf(payment, record);
       if (files === null) continue;
-      const absence = await whyAbsent(this.#member.participant, payment.offerId, sealedForOf(record.listing, payment.period));
-      if (absence === null) await this.#notify(record, standing.subscribed.cadence, payment, files);
+      const absence = await whyAbsent(this.#member.openHome, payment.offerId, sealedForOf(record.listing, payment.period));
+      if (absence === null) await this.#notify(record, snapshot.subscribed.cadence, payment, files);
       announced.add(payment.period);
       collector.written.delete(payment.period);
     }

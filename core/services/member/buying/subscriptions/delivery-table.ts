@@ -31,11 +31,11 @@ interface WriteOptions extends TransferOptions {
  * Each table in a bucket has its own, because a request to a bucket may hang.
  */
 export function withTableLock<Result>(
-  participant: LocalHome,
+  openHome: LocalHome,
   { bucket, path }: GrowingTarget,
   work: (tables: Awaited<LocalHome['tables']>) => Promise<Result>,
 ): Promise<Result> {
-  return mutex(bucket === null ? 'disk' : path, async () => work(await participant.tables));
+  return mutex(bucket === null ? 'disk' : path, async () => work(await openHome.tables));
 }
 
 /**
@@ -43,7 +43,7 @@ export function withTableLock<Result>(
  * @throws AppError `FOLDER_HOLDS_OTHER_DATA`, `FOLDER_CHANGED`, `TABLE_BUCKET_FAILED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function writeDeliveries(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   target: GrowingTarget,
   paid: readonly Pick<PaidPeriod, 'offerId' | 'period' | 'kept'>[],
   { signal, onProgress, checkOf }: WriteOptions = {},
@@ -53,19 +53,19 @@ export async function writeDeliveries(
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
     for (const { offerId, period, kept } of sorted.slice(done, done + BATCH)) {
-      const ownerName = (await nameAtPayment(participant, offerId))?.name;
+      const ownerName = (await nameAtPayment(openHome, offerId))?.name;
       const check = await checkOf?.({ offerId, period });
-      batch.push({ offerId, period, ownerName, check, ...(await (kept ? describeKept : describeSale)(participant, offerId)) });
+      batch.push({ offerId, period, ownerName, check, ...(await (kept ? describeKept : describeSale)(openHome, offerId)) });
     }
-    await withTableLock(participant, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
+    await withTableLock(openHome, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }
 
-async function describeSale(participant: ReadingHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
-  const { trade, chain } = participant;
+async function describeSale(openHome: ReadingHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
+  const { trade, chain } = openHome;
   const offer = await trade.offer(BigInt(offerId));
   const record = offer && (await chain.dataRecord(offer.datasetId));
   assert(record !== null, 'a paid delivery must be recorded');
-  const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
+  const { terms } = statedIn((await trade.publishedOffer(BigInt(offerId))).words);
   return { root: toHex(toBigEndian(record.datasetRoot, 32)), terms };
 }

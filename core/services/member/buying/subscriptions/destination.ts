@@ -18,13 +18,13 @@ import {
   requireLocalPath,
 } from '../../../../operations/destination.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from './delivery-table.ts';
-import type { Demands } from './fleet-rules.ts';
+import type { FleetRequirements } from './fleet-rules.ts';
 
 /** The fleet to which a feed belongs, and the name of the feed's machine in it. */
-export interface FleetPlace extends Demands {
+export interface FleetMembership extends FleetRequirements {
   readonly name: string;
   readonly machine: string;
   readonly tableId: Hex;
@@ -40,7 +40,7 @@ export interface Destination {
   readonly bucket?: BucketAccess | null | undefined;
   readonly keepDays?: number | undefined;
   /** Set if this is the table of a fleet. */
-  readonly fleet?: FleetPlace;
+  readonly fleet?: FleetMembership;
 }
 
 interface Choice {
@@ -60,7 +60,7 @@ export function feedTable({ listingId, columns, feed }: Listing): TableContent {
   return { listingId, columns: columns.map(seriesOf), cadence: feed.cadence };
 }
 
-export type FleetShape = Pick<FleetPlace, 'tableId' | 'template' | 'checkColumns'>;
+export type FleetShape = Pick<FleetMembership, 'tableId' | 'template' | 'checkColumns'>;
 
 export function fleetTable({ tableId, template, checkColumns }: FleetShape, machine: string | null): TableContent {
   const { columns, cadence } = template;
@@ -78,7 +78,7 @@ export function targetOf(listing: Listing, { into, compact = false, bucket = nul
  * A choice without a path changes the settings of the `current` table.
  * @throws AppError if the choice is invalid or the table cannot be used
  */
-export async function chooseDestination({ participant }: Member, content: TableContent, choice: Choice, current?: Destination) {
+export async function chooseDestination({ openHome }: MemberContext, content: TableContent, choice: Choice, current?: Destination) {
   const into = choice.path === undefined ? (current?.into ?? null) : checkedPath(choice.path);
   const unchanged = into === current?.into ? current : undefined;
   const bucket = checkedAccess(into, choice.bucket, unchanged?.bucket ?? null);
@@ -94,7 +94,7 @@ export async function chooseDestination({ participant }: Member, content: TableC
 
   if (into === null) return { into, compact: false, bucket };
   const target = { ...content, path: into, bucket, compact: unchanged?.compact ?? false };
-  const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, choice.compact ?? null, {}));
+  const compact = await withTableLock(openHome, target, (tables) => tables.chooseTable(target, choice.compact ?? null, {}));
   return { into, compact, bucket, keepDays };
 }
 

@@ -13,7 +13,7 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readWithAge } from '../../home/stored-index.ts';
-import { type Member, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
@@ -39,28 +39,33 @@ export function requireOutsideTables(tables: readonly string[], path: string): v
     throw cannotBuy('EXPORT_NOT_POSSIBLE', say`A subscription keeps its table there.`, say`Choose another place for the file.`);
 }
 
-export async function exportFeed(member: Member, subscription: Subscription, request: ExportRequest, caller: Caller): Promise<Exported> {
+export async function exportFeed(
+  member: MemberContext,
+  subscription: Subscription,
+  request: ExportRequest,
+  caller: Caller,
+): Promise<Exported> {
   const { listing, owner } = subscription.record;
-  const selection = await readWithAge(member.participant, async (asOfMs) => ({
+  const selection = await readWithAge(member.openHome, async (asOfMs) => ({
     ...(await select([subscription], request, caller)),
     asOfMs,
   }));
   const latest = selection.offerIds.at(-1);
-  const confirmed = latest === undefined ? null : await nameOfPurchase(member.participant, latest, owner);
+  const confirmed = latest === undefined ? null : await nameOfPurchase(member.openHome, latest, owner);
   const source = `Feed ${listing.listingId}, received with Vouchsafe. ${english(recordedBy(confirmed))}`;
   return write(member, selection, { columns: listing.columns, source }, request, caller);
 }
 
 /** Exports several machines of a fleet into one file. `machines` maps each machine's name to its subscriptions, newest first. */
 export async function exportMachines(
-  member: Member,
+  member: MemberContext,
   { name, template, checkColumns }: FleetRecord,
   machines: ReadonlyMap<string, readonly Subscription[]>,
   request: ExportRequest,
   caller: Caller,
 ): Promise<Exported> {
   const parts: (Selection & { readonly machine: string })[] = [];
-  const asOfMs = await readWithAge(member.participant, async (indexMs) => {
+  const asOfMs = await readWithAge(member.openHome, async (indexMs) => {
     for (const [machine, subscriptions] of machines)
       parts.push({ machine, ...(await select(subscriptions.toReversed(), request, caller, true)) });
     return indexMs;
@@ -109,7 +114,7 @@ async function select(
 }
 
 async function write(
-  { participant }: Member,
+  { openHome }: MemberContext,
   { offerIds, reasons, asOfMs }: Omit<Selection, 'checks'> & { readonly asOfMs: number | undefined },
   shape: Omit<FeedStretch, 'fromMs' | 'untilMs'>,
   request: ExportRequest,
@@ -123,7 +128,7 @@ async function write(
     throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No period in this time range has been delivered.`, say`Choose another time.`);
   const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
-  const { rows, notes } = await (await participant.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
+  const { rows, notes } = await (await openHome.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
   const age = asOfMs === undefined ? [] : [madeOffline(asOfMs)];
   return { path, periods: offerIds.length, rows, warnings: [...age, ...lacking, ...notes] };
 }

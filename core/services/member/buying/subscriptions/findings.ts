@@ -77,7 +77,7 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
  * Merges the findings of a machine's subscriptions, which are ordered newest first.
  * A period does not count as skipped if another feed of the machine has delivered it.
  */
-export function machineFindings(viewed: readonly Viewed[], first: number, last: number): PeriodFinding[] {
+export function machineFindings(viewed: readonly SubscriptionWithSnapshot[], first: number, last: number): PeriodFinding[] {
   const all = viewed.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
   const isDelivered = (atMs: number) =>
     viewed.some(({ snapshot: { books, subscribed } }) => books.deliveryFor(periodAt(subscribed.cadence, atMs)) !== undefined);
@@ -86,7 +86,7 @@ export function machineFindings(viewed: readonly Viewed[], first: number, last: 
 }
 
 /** A subscription with a snapshot of its current state. */
-export interface Viewed {
+export interface SubscriptionWithSnapshot {
   readonly subscription: Subscription;
   readonly snapshot: Snapshot;
 }

@@ -12,7 +12,7 @@ import { storedDestination } from '../../../../operations/destination.ts';
 import { type Documents, documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { hasOptionalColumns, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
-import type { Destination, FleetPlace } from './destination.ts';
+import type { Destination, FleetMembership } from './destination.ts';
 
 const machineSchema = z.strictObject({
   name: z.string(),
@@ -69,7 +69,7 @@ export class FleetRecords {
   /** Newest first. */
   all: readonly FleetRecord[] = [];
   readonly #documents: Documents;
-  readonly #destinations = new Map<Hex, Destination & { readonly fleet: FleetPlace }>();
+  readonly #destinations = new Map<Hex, Destination & { readonly fleet: FleetMembership }>();
 
   constructor(documents: Documents, records: readonly FleetRecord[]) {
     this.#documents = documents;

@@ -12,7 +12,7 @@ import { cannotBuy } from '../orders/accepted-listing.ts';
 import { isSuccessor } from './versions.ts';
 
 /** What a machine's feed must fit. A machine with a `customer` has joined by an invitation, and needs only the template's shape. */
-export interface Demands {
+export interface FleetRequirements {
   readonly template: Template;
   readonly customer?: string | undefined;
 }
@@ -26,20 +26,24 @@ export function suppliedColumns(template: Template, listing: Pick<Listing, 'colu
  * Whether the buyer's program must check each delivered period against the template.
  * This is needed where the feed makes no promise: for optional columns, and for all columns of an invited machine.
  */
-export function isChecked({ template: { columns, promise }, customer }: Demands): boolean {
+export function isChecked({ template: { columns, promise }, customer }: FleetRequirements): boolean {
   const hasPromise = ({ title, intervalMs }: TemplateColumn) =>
     intervalMs !== undefined || promise.between.some((range) => range.title === title);
   return customer !== undefined || columns.some((column) => column.optional && hasPromise(column));
 }
 
 /** Returns why a feed does not fit the fleet, or null if it fits. */
-export function misfitIn({ template, customer }: Demands, listing: Listing): Sentence | null {
+export function misfitIn({ template, customer }: FleetRequirements, listing: Listing): Sentence | null {
   if (customer === undefined) return misfitOf(template, listing);
   return listing.sealedData ? shapeMisfitOf(template, listing) : say`The feed of an invited machine must be free and sealed.`;
 }
 
-export function requireFit(demands: Demands, listing: Listing, remedy = say`Ask the owner for a feed from the fleet's template.`): void {
-  const misfit = misfitIn(demands, listing);
+export function requireFit(
+  requirements: FleetRequirements,
+  listing: Listing,
+  remedy = say`Ask the owner for a feed from the fleet's template.`,
+): void {
+  const misfit = misfitIn(requirements, listing);
   if (misfit !== null) throw cannotBuy('FEED_DOES_NOT_FIT', misfit, remedy);
 }
 
@@ -47,22 +51,22 @@ export function requireFit(demands: Demands, listing: Listing, remedy = say`Ask 
 export function absentIn(template: Template, listing: Listing): string[] {
   const supplied = sharedColumnCount(template, listing.columns);
   const absent = absentColumns(listing);
-  return template.columns.filter(({ title }, place) => place >= supplied || absent.includes(title)).map(({ title }) => title);
+  return template.columns.filter(({ title }, index) => index >= supplied || absent.includes(title)).map(({ title }) => title);
 }
 
 /**
  * Whether the buyer's program may accept a new version without asking the user. It may only for an invited machine, if the version still
  * fits, keeps the price, terms and conditions, and adds no columns beyond the template's.
  */
-export function needsNoDecision(demands: Demands, current: Listing, next: Listing): boolean {
-  if (demands.customer === undefined || !isSuccessor(current, next) || misfitIn(demands, next) !== null) return false;
-  const hasOwnColumns = next.columns.length > Math.max(current.columns.length, 1 + sharedColumnCount(demands.template, next.columns));
+export function canAcceptAutomatically(requirements: FleetRequirements, current: Listing, next: Listing): boolean {
+  if (requirements.customer === undefined || !isSuccessor(current, next) || misfitIn(requirements, next) !== null) return false;
+  const hasOwnColumns = next.columns.length > Math.max(current.columns.length, 1 + sharedColumnCount(requirements.template, next.columns));
   const termsOf = ({ price, terms, conditions, everyReading }: Listing) => [price, terms, conditions, everyReading];
   return !hasOwnColumns && isDeepStrictEqual(termsOf(current), termsOf(next));
 }
 
 /** Whether two versions differ in which columns they fill, or in the units from which those are converted. */
-export function fillsOtherwise(current: Listing, next: Listing): boolean {
+export function fillsColumnsDifferently(current: Listing, next: Listing): boolean {
   const fillingOf = (listing: Listing) => [absentColumns(listing), conversionsOf(listing)];
   return !isDeepStrictEqual(fillingOf(current), fillingOf(next));
 }

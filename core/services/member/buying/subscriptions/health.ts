@@ -12,11 +12,11 @@ import { confirmationFor } from '../../market/shares/accepted-invitations.ts';
 import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../../work/health/rules.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
-export function subscriptionSubject(member: Member, subscription: Subscription): Subject {
+export function subscriptionSubject(member: MemberContext, subscription: Subscription): Subject {
   const { subscriptionId, isStopped } = subscription.record;
   return {
     key: subscriptionId,
@@ -32,7 +32,7 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
  * They are still valid then, because any relevant change on the chain would have woken the task.
  */
 export function restingState(
-  member: Member,
+  member: MemberContext,
   subscription: Subscription,
 ): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
   const { subscriptionId, task, lastSnapshot: snapshot } = subscription;
@@ -44,13 +44,13 @@ export function restingState(
 }
 
 type NetworkFacts = Pick<SubscriptionFacts, 'connection' | 'error'>;
-const readingNetwork = new WeakMap<Member, Promise<NetworkFacts>>();
+const readingNetwork = new WeakMap<MemberContext, Promise<NetworkFacts>>();
 
 /** Reads the state of the network. The monitor examines all subscriptions at once, so concurrent calls share one read. */
-function networkFacts(member: Member): Promise<NetworkFacts> {
+function networkFacts(member: MemberContext): Promise<NetworkFacts> {
   const read = async () => ({
     connection: await neededParts(member, 'subscription'),
-    error: await forkErrorOf(member.participant.index.provider),
+    error: await forkErrorOf(member.openHome.index.provider),
   });
   const reading = readingNetwork.get(member) ?? read().finally(() => readingNetwork.delete(member));
   readingNetwork.set(member, reading);
@@ -68,7 +68,7 @@ const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
  * Reads a subscription's state from the chain index.
  * For a fleet's machine, the result is cached until its task runs again, because any relevant change on the chain wakes that task.
  */
-async function chainFacts({ participant: { index, memory } }: Member, subscription: Subscription): Promise<ChainFacts> {
+async function chainFacts({ openHome: { index, memory } }: MemberContext, subscription: Subscription): Promise<ChainFacts> {
   const { task, record, lastSnapshot } = subscription;
   const known = lastChainFacts.get(subscription);
   const isResting = record.fleet !== undefined && task.status.state === 'waiting' && memory.loss === null;
@@ -85,8 +85,8 @@ async function chainFacts({ participant: { index, memory } }: Member, subscripti
   return facts;
 }
 
-async function factsOf(member: Member, subscription: Subscription, nowMs: number): Promise<SubscriptionFacts> {
-  const { participant } = member;
+async function factsOf(member: MemberContext, subscription: Subscription, nowMs: number): Promise<SubscriptionFacts> {
+  const { openHome } = member;
   const [network, { snapshot: taken, deliveredMs }] = await Promise.all([networkFacts(member), chainFacts(member, subscription)]);
   const snapshot = { ...taken, nowSeconds: Math.max(taken.nowSeconds, Math.floor(nowMs / 1000)) };
   const { subscriptionId, record, versions, task } = subscription;
@@ -105,11 +105,11 @@ async function factsOf(member: Member, subscription: Subscription, nowMs: number
     },
     hasWorked: task.status.lastSuccessMs !== null,
     connection: network.connection,
-    isRestored: participant.memory.loss !== null,
+    isRestored: openHome.memory.loss !== null,
     error: task.blockingError ?? network.error,
     timetable: { cadence, calendar: versions.calendar, promise: promiseOf(record.listing) },
     startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs),
     deliveredMs,
-    confirmation: isUndeliveredShare ? await confirmationFor(participant, subscriptionId) : undefined,
+    confirmation: isUndeliveredShare ? await confirmationFor(openHome, subscriptionId) : undefined,
   };
 }

@@ -12,7 +12,7 @@ import { latestLimits, requestOfNewestVersion, requestTimes } from '../../../../
 import { type FeedBooks, type FeedRequest, FREE_WEI, type Limits } from '../../../../sharing/listings/feed-books.ts';
 import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../membership/delegates/records.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
@@ -21,7 +21,7 @@ import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { periodsBought, subscriptionRequests } from './repeat-purchases.ts';
 import { readRequested } from './versions.ts';
 
-interface Found {
+interface FoundSubscription {
   readonly subscriptionId: Hex;
   readonly listingId: Hex;
   readonly buyer: Hex;
@@ -38,27 +38,27 @@ interface Found {
  * Returns the subscriptions that the chain shows and the home lacks.
  * Listings are not read, so the result includes subscriptions whose time has passed.
  */
-export async function findSubscriptions(participant: Participant): Promise<Found[]> {
-  const known = await participant.records(subscriptionDocument);
+export async function findSubscriptions(openHome: OpenHome): Promise<FoundSubscription[]> {
+  const known = await openHome.records(subscriptionDocument);
   // Consider only the delegates that a restore has rediscovered. A user who ends any other delegate stops its subscriptions on purpose.
-  const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
-  const requests = await subscriptionRequests(participant, await ownAddresses(participant));
+  const lost = (await delegatesIn(openHome.documents)).filter(isFoundByRestore);
+  const requests = await subscriptionRequests(openHome, await ownAddresses(openHome));
 
-  const found: Found[] = [];
+  const found: FoundSubscription[] = [];
   for (const [listingId, ofFeed] of Map.groupBy(requests, (request) => request.listingId))
     for (const [buyer, [newest]] of Map.groupBy(ofFeed, (request) => request.buyer)) {
       const delegate = lost.find(({ address }) => address === buyer);
-      const holder = delegate ?? participant.pseudonyms.find(({ address }) => address === buyer)?.index;
+      const holder = delegate ?? openHome.pseudonyms.find(({ address }) => address === buyer)?.index;
       if (newest === undefined || holder === undefined || known.some(({ subscriptionId }) => subscriptionId === newest.id)) continue;
       // Skip a subscription if another one for the feed began after its last request, and so has replaced it.
       const earlier = new Set(ofFeed.slice(ofFeed.indexOf(newest)).map(({ id }) => id));
       if (ofFeed.some(({ id }) => !earlier.has(id))) continue;
 
-      const { account } = typeof holder === 'number' ? participant.keysOf(holder) : participant.delegateKeys(holder.number);
-      const books = await readBooks(participant, account, listingId);
+      const { account } = typeof holder === 'number' ? openHome.keysOf(holder) : openHome.delegateKeys(holder.number);
+      const books = await readBooks(openHome, account, listingId);
       const own = books.requestsOf(newest.id);
       const request = requestOfNewestVersion(own);
-      if (!request?.limits || (await wasStopped(participant, buyer, newest.requestId))) continue;
+      if (!request?.limits || (await wasStopped(openHome, buyer, newest.requestId))) continue;
       const limits = latestLimits(own, request.limits);
       found.push({ subscriptionId: newest.id, listingId, buyer, holder, first: newest.first, limits, request, books });
     }
@@ -69,7 +69,7 @@ export async function findSubscriptions(participant: Participant): Promise<Found
  * Whether the buyer closed this request in order to stop the subscription.
  * Ending a lost delegate also closes its requests, so a closing after the account's revocation does not count.
  */
-function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise<boolean> {
+function wasStopped({ index }: OpenHome, buyer: Hex, requestId: Hex): Promise<boolean> {
   return index.read((tables) => {
     const [closed] = tables.named('Closed', requestId);
     const [revoked] = tables.named('Revoked', buyer);
@@ -77,8 +77,8 @@ function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise
   });
 }
 
-async function readBooks(participant: Participant, account: ChainAccount, listingId: Hex): Promise<FeedBooks> {
-  const bookkeeper = new Bookkeeper(participant, account, listingId);
+async function readBooks(openHome: OpenHome, account: ChainAccount, listingId: Hex): Promise<FeedBooks> {
+  const bookkeeper = new Bookkeeper(openHome, account, listingId);
   return (await bookkeeper.read().finally(bookkeeper.close)).books;
 }
 
@@ -86,17 +86,17 @@ async function readBooks(participant: Participant, account: ChainAccount, listin
  * Returns the user's link if it is for this feed, and otherwise the listing's id.
  * An unlisted feed can be read only with the link, which holds a secret that is not on the chain.
  */
-const linkFor = ({ listingId }: Found, link = '') => (listingNameIn(link)?.listingId === listingId ? link : listingId);
+const linkFor = ({ listingId }: FoundSubscription, link = '') => (listingNameIn(link)?.listingId === listingId ? link : listingId);
 
-export async function foundViews(participant: Participant, link?: string): Promise<FoundSubscriptionView[]> {
-  const views = await Promise.all((await findSubscriptions(participant)).map((found) => foundView(participant, found, link)));
+export async function foundViews(openHome: OpenHome, link?: string): Promise<FoundSubscriptionView[]> {
+  const views = await Promise.all((await findSubscriptions(openHome)).map((found) => foundView(openHome, found, link)));
   return views.filter((view) => view !== null);
 }
 
 /** Describes a found subscription for the user. Returns null if nothing is left to buy. */
-async function foundView(participant: Participant, found: Found, link: string | undefined): Promise<FoundSubscriptionView | null> {
+async function foundView(openHome: OpenHome, found: FoundSubscription, link: string | undefined): Promise<FoundSubscriptionView | null> {
   const { subscriptionId, listingId, buyer, holder, first, limits, request, books } = found;
-  const bought = await periodsBought(participant, await ownAddresses(participant), listingId);
+  const bought = await periodsBought(openHome, await ownAddresses(openHome), listingId);
   const next = Math.max(first, (bought.findLast((period) => period <= limits.last) ?? -1) + 1);
   if (next > limits.last) return null;
 
@@ -115,10 +115,10 @@ async function foundView(participant: Participant, found: Found, link: string | 
   };
 
   try {
-    const { title, feed, ended } = (await readListing(participant, linkFor(found, link))).listing;
+    const { title, feed, ended } = (await readListing(openHome, linkFor(found, link))).listing;
     if (ended || feed === null) return null;
     const untilMs = periodRange(feed.cadence, limits.last).toMs;
-    if (untilMs + 1000 * requestTimes.late < participant.clock.nowMs()) return null;
+    if (untilMs + 1000 * requestTimes.late < openHome.clock.nowMs()) return null;
     return { ...onChain, title, problem: null, nextMs: periodRange(feed.cadence, next).fromMs, untilMs };
   } catch (error) {
     if (!isAppError(error)) throw error;
@@ -127,7 +127,7 @@ async function foundView(participant: Participant, found: Found, link: string | 
 }
 
 /** Rebuilds the record of a pseudonym's subscription, without its table. */
-export async function recordOfFound(participant: Participant, found: Found, link: string | undefined): Promise<SubscriptionRecord> {
+export async function recordOfFound(openHome: OpenHome, found: FoundSubscription, link: string | undefined): Promise<SubscriptionRecord> {
   const { subscriptionId, holder, first, limits, request } = found;
   if (typeof holder !== 'number')
     throw cannotBuy(
@@ -138,9 +138,9 @@ export async function recordOfFound(participant: Participant, found: Found, link
   return {
     version: 1,
     subscriptionId,
-    ...(await readRequested(participant, linkFor(found, link), request)),
+    ...(await readRequested(openHome, linkFor(found, link), request)),
     pseudonymIndex: holder,
-    sinceMs: participant.clock.nowMs(),
+    sinceMs: openHome.clock.nowMs(),
     first,
     limits: { ...limits, budget: limits.budget === null ? null : String(limits.budget) },
     isStopped: false,

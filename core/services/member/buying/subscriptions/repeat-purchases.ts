@@ -8,13 +8,13 @@ import { say } from '../../../../base/sentence.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { ownAddresses, predecessorsIn } from '../../membership/delegates/records.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { type SubscriptionRecord, subscribedIn } from './record.ts';
 
 /** Returns every request that these accounts have published for a subscription, newest first. */
-export async function subscriptionRequests({ index }: Participant, buyers: readonly Hex[]) {
+export async function subscriptionRequests({ index }: OpenHome, buyers: readonly Hex[]) {
   return (await index.requests({ buyers })).items.flatMap(({ requestId, buyer, words }) => {
     const order = orderIn(words);
     return order?.subscription === undefined ? [] : [{ requestId, buyer, listingId: order.listing, ...order.subscription }];
@@ -22,17 +22,17 @@ export async function subscriptionRequests({ index }: Participant, buyers: reado
 }
 
 /** Returns the member's pseudonyms and delegates that have ever subscribed to a feed. */
-export async function buyersOf(participant: Participant, listingId: Hex | undefined): Promise<Hex[]> {
-  const requests = await subscriptionRequests(participant, await ownAddresses(participant));
+export async function buyersOf(openHome: OpenHome, listingId: Hex | undefined): Promise<Hex[]> {
+  const requests = await subscriptionRequests(openHome, await ownAddresses(openHome));
   return [...new Set(requests.filter((request) => request.listingId === listingId).map(({ buyer }) => buyer))];
 }
 
 /** Returns the periods of a feed that these accounts have bought, oldest first. A sale that has not ended counts too. */
-export async function periodsBought(participant: Participant, buyers: readonly Hex[], listingId: Hex): Promise<number[]> {
+export async function periodsBought(openHome: OpenHome, buyers: readonly Hex[], listingId: Hex): Promise<number[]> {
   const periods = new Set<number>();
-  for (const request of await subscriptionRequests(participant, buyers)) {
+  for (const request of await subscriptionRequests(openHome, buyers)) {
     if (request.listingId !== listingId) continue;
-    const { items } = await participant.index.offers({ requestId: request.requestId, states: ['sold', 'paid'] });
+    const { items } = await openHome.index.offers({ requestId: request.requestId, states: ['sold', 'paid'] });
     for (const { period } of items.flatMap(({ words }) => deliveryIn(words) ?? [])) periods.add(period);
   }
   return [...periods].sort((left, right) => left - right);
@@ -43,14 +43,14 @@ export async function periodsBought(participant: Participant, buyers: readonly H
  * The subscription could not simply skip those periods, because the owner offers the oldest period first and waits until it is bought.
  * @throws AppError `PERIODS_BOUGHT_BEFORE`
  */
-export async function requireNotBoughtBefore(participant: Participant, record: SubscriptionRecord): Promise<void> {
+export async function requireNotBoughtBefore(openHome: OpenHome, record: SubscriptionRecord): Promise<void> {
   if (record.paysAgain) return;
   const { listingId, cadence, first, limits } = subscribedIn(record);
 
-  const subscriber = participant.keysOf(record.pseudonymIndex).account.address;
-  const boughtBySubscriber = new Set(await periodsBought(participant, [subscriber], listingId));
-  const accounts = [...(await ownAddresses(participant)), ...(await predecessorsIn(participant.documents)), ...(record.otherBuyers ?? [])];
-  const bought = await periodsBought(participant, [...new Set(accounts)], listingId);
+  const subscriber = openHome.keysOf(record.pseudonymIndex).account.address;
+  const boughtBySubscriber = new Set(await periodsBought(openHome, [subscriber], listingId));
+  const accounts = [...(await ownAddresses(openHome)), ...(await predecessorsIn(openHome.documents)), ...(record.otherBuyers ?? [])];
+  const bought = await periodsBought(openHome, [...new Set(accounts)], listingId);
 
   const repeated = bought.filter((period) => period >= first && period <= limits.last && !boughtBySubscriber.has(period));
   const latest = repeated.at(-1);

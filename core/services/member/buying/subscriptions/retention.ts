@@ -12,7 +12,7 @@ import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { isFinished } from '../purchases/bought-ciphertexts.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { removeData } from '../received/deletion.ts';
@@ -30,8 +30,14 @@ interface Copy {
 }
 
 /** Deletes the expired copies of `own` that no other subscription of the feed needs. `nowMs` must not be ahead of the true time. */
-export async function dropExpired(member: Member, own: Subscription, all: readonly Subscription[], nowMs: number, signal: AbortSignal) {
-  const { participant } = member;
+export async function dropExpired(
+  member: MemberContext,
+  own: Subscription,
+  all: readonly Subscription[],
+  nowMs: number,
+  signal: AbortSignal,
+) {
+  const { openHome } = member;
   if (own.record.keepDays === undefined) return;
   const { listingId } = own.record.listing;
   const sharing = () => all.filter(({ record }) => record.listing.listingId === listingId);
@@ -45,8 +51,8 @@ export async function dropExpired(member: Member, own: Subscription, all: readon
     const copies = expired.slice(done, done + BATCH);
     const periods = copies.map(({ period }) => period);
     const offerIds = copies.map(({ offerId }) => offerId);
-    await removeData(participant, offerIds);
-    deleteSummaries(participant.folders.periodSummaries('received', listingId), Math.min(...periods), Math.max(...periods));
+    await removeData(openHome, offerIds);
+    deleteSummaries(openHome.folders.periodSummaries('received', listingId), Math.min(...periods), Math.max(...periods));
     member.changed('subscriptions', 'received');
     await setImmediate();
   }
@@ -57,17 +63,17 @@ function firstRetained({ record: { keepDays } }: Subscription, { subscribed }: S
   return keepDays === undefined ? 0 : periodAt(subscribed.cadence, Math.max(0, nowMs - keepDays * DAY_MS));
 }
 
-async function expiredCopies({ participant }: Member, subscription: Subscription, nowMs: number): Promise<Copy[]> {
+async function expiredCopies({ openHome }: MemberContext, subscription: Subscription, nowMs: number): Promise<Copy[]> {
   const snapshot = await subscription.snapshot();
   const { books, subscribed } = snapshot;
   const before = firstRetained(subscription, snapshot, nowMs);
-  const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId, before));
+  const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId, before));
   const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
   // An offer that the user bought from another owner is not in the table, even if its period is. So its copy stays.
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
   for (const { offerId, period, kept } of [...books.unarchived, ...books.kept.values()]) {
-    if (period >= before || !delivered.has(offerId) || !hasReceived(participant, offerId)) continue;
-    const work = await loadPurchase(participant, offerId);
+    if (period >= before || !delivered.has(offerId) || !hasReceived(openHome, offerId)) continue;
+    const work = await loadPurchase(openHome, offerId);
     if (kept ? work?.state === 'ended' : isFinished(work)) copies.push({ offerId, period });
   }
   const covered = periodsCovered(snapshot, copies);
@@ -83,7 +89,7 @@ function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number
  * Returns those of `copies` that this subscription does not need any more.
  * The table is read again, because the result of the last comparison with it may be outdated.
  */
-async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
+async function releasedBy({ openHome }: MemberContext, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
   const snapshot = await subscription.snapshot();
   const { record } = subscription;
   const needed = periodsCovered(snapshot, copies);
@@ -93,7 +99,7 @@ async function releasedBy({ participant }: Member, subscription: Subscription, c
   const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);
   if (target !== null && old.length > 0) {
-    const { missing, damaged } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
+    const { missing, damaged } = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
     const lacking = new Set(missing);
     if (damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
   }

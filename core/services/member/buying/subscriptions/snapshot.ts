@@ -6,7 +6,7 @@
 import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import {
-  doubtsOf,
+  blockingPurchases,
   endSeconds,
   isOver,
   isRefused,
@@ -15,12 +15,12 @@ import {
   openOffers,
   periodsLeft,
   refusalOf,
-  type Standing,
+  type SubscriptionSnapshot,
 } from '../../../../sharing/listings/buyer-rules.ts';
 import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 
-export interface Snapshot extends Standing {
+export interface Snapshot extends SubscriptionSnapshot {
   /** The sold offers whose data has failed its check in this home. */
   readonly refused: ReadonlySet<string>;
   readonly isOwnerRevoked: boolean;
@@ -35,7 +35,7 @@ const WARNING_SECONDS_MAX = 7 * 86_400;
 
 /** Returns the failed deliveries that the user must acknowledge before the subscription buys again. */
 export function failedDeliveries(snapshot: Snapshot): FeedOffer[] {
-  return doubtsOf(snapshot).filter(({ offerId, state }) => state !== 'sold' || snapshot.refused.has(offerId));
+  return blockingPurchases(snapshot).filter(({ offerId, state }) => state !== 'sold' || snapshot.refused.has(offerId));
 }
 
 export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
@@ -56,13 +56,13 @@ export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
  * Whether a subscription is still active, and so blocks a second subscription to its feed.
  * One with a used-up budget counts as active, because a repeated command would otherwise renew the budget.
  */
-export function holdsFeed(snapshot: Snapshot): boolean {
+export function isActiveSubscription(snapshot: Snapshot): boolean {
   return !['stopped', 'ended'].includes(stateOf(snapshot));
 }
 
 /** Returns the subscription's latest period that is already over. The result is below `first` if there is none. */
-export function lastEndedPeriod(standing: Standing): number {
-  return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
+export function lastEndedPeriod(snapshot: SubscriptionSnapshot): number {
+  return Math.min(limitsOf(snapshot).last, periodAt(snapshot.subscribed.cadence, 1000 * snapshot.nowSeconds) - 1);
 }
 
 /** Returns one warning for each reason that keeps paid periods out of the table. */

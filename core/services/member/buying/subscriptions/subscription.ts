@@ -26,7 +26,7 @@ import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
 import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
 import { limitsField } from '../../../../sharing/listings/limits.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { orderWords } from '../../../../sharing/listings/order.ts';
+import { buildOrderRequirement } from '../../../../sharing/listings/order.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
@@ -34,7 +34,7 @@ import type { Task } from '../../../scheduler/task.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../orders/automatic-purchase.ts';
@@ -47,9 +47,9 @@ import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
 import type { FleetRecords } from './fleet-records.ts';
-import { fillsOtherwise, needsNoDecision } from './fleet-rules.ts';
+import { canAcceptAutomatically, fillsColumnsDifferently } from './fleet-rules.ts';
 import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
-import { holdsFeed, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { isActiveSubscription, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { TemplateChecks } from './template-checks.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
@@ -76,7 +76,7 @@ export class Subscription {
    * They are skipped for a while, so that they do not block other offers.
    */
   readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #account: ChainAccount;
   readonly #bookkeeper: Bookkeeper;
   readonly #stopListening: () => void;
@@ -88,15 +88,15 @@ export class Subscription {
   #joined: { readonly stored: StoredSubscription; readonly destination: object; readonly record: SubscriptionRecord } | undefined;
   #mustRefill = false;
 
-  constructor(member: Member, record: StoredSubscription, fleets: FleetRecords) {
+  constructor(member: MemberContext, record: StoredSubscription, fleets: FleetRecords) {
     this.#member = member;
     this.subscriptionId = record.subscriptionId;
     this.listingId = record.listing.listingId;
     this.#stored = record;
     this.#fleets = fleets;
-    this.#account = member.participant.keysOf(record.pseudonymIndex).account;
-    this.versions = new Versions(member.participant, record);
-    this.contents = new Contents(member.participant, this.versions);
+    this.#account = member.openHome.keysOf(record.pseudonymIndex).account;
+    this.versions = new Versions(member.openHome, record);
+    this.contents = new Contents(member.openHome, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
     this.collector = new Collector(member, this.checks, (standing) => this.#events.send(standing));
@@ -105,8 +105,8 @@ export class Subscription {
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
       topics: ['subscriptions'],
     });
-    this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId);
-    this.#stopListening = member.participant.index.onChange((changes) => {
+    this.#bookkeeper = new Bookkeeper(member.openHome, this.#account, record.listing.listingId);
+    this.#stopListening = member.openHome.index.onChange((changes) => {
       if (!this.isAffectedBy(changes)) return;
       member.changed('subscriptions');
       this.task.wake();
@@ -141,8 +141,8 @@ export class Subscription {
       const record = { ...this.#stored, ...change };
       // Never go back to an older version. The user may have accepted a newer one while `adoptVersion` was running.
       if (record.listing.version < this.record.listing.version) return;
-      if (record.listing.version > this.record.listing.version) await keepVersion(this.#member.participant, this.record.listing);
-      await this.#member.participant.documents.save(subscriptionDocument(record.subscriptionId), record);
+      if (record.listing.version > this.record.listing.version) await keepVersion(this.#member.openHome, this.record.listing);
+      await this.#member.openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
       this.#stored = record;
       this.#member.changed('subscriptions');
     });
@@ -176,14 +176,14 @@ export class Subscription {
    * @throws AppError `CHAIN_UNREACHABLE`
    */
   snapshot(): Promise<Snapshot> {
-    const { participant } = this.#member;
-    return participant.index.reading(async () => {
+    const { openHome } = this.#member;
+    return openHome.index.reading(async () => {
       const isOwnerRevoked = await isRevoked(this.#member, this.record.owner);
       const { books, blockSeconds } = await this.#bookkeeper.read();
       const cleared = new Set(this.record.acknowledged);
       const refused = new Set<string>();
       for (const { offerId, state } of books.unpaidOf(this.record.subscriptionId)) {
-        const work = state === 'open' ? undefined : await loadPurchase(participant, offerId);
+        const work = state === 'open' ? undefined : await loadPurchase(openHome, offerId);
         if (hasPassedCheck(work)) cleared.add(offerId);
         else if (work?.state === 'refused') refused.add(offerId);
       }
@@ -195,8 +195,8 @@ export class Subscription {
         refused,
         blockSeconds,
         isOwnerRevoked,
-        market: participant.network.contracts.tradeMarket as Hex,
-        nowSeconds: Math.max(blockSeconds, Math.floor(participant.clock.nowMs() / 1000)),
+        market: openHome.network.contracts.tradeMarket as Hex,
+        nowSeconds: Math.max(blockSeconds, Math.floor(openHome.clock.nowMs() / 1000)),
         isFeedEnded: this.versions.newest.ended,
         gaps: this.collector.gaps,
       };
@@ -206,13 +206,13 @@ export class Subscription {
 
   /** Like {@link snapshot}, but first adopts a version that the buyer has accepted on another computer, or after this home's backup. */
   async adoptVersion(): Promise<Snapshot> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const current = this.record.listing;
     const snapshot = await this.snapshot();
     const request = acceptedElsewhere(snapshot);
     if (request === undefined || this.record.isStopped || isStoppedOnChain(snapshot)) return snapshot;
-    const { listing } = await readRequested(participant, this.versions.link, request, current);
-    await agreeToListing(participant, listing);
+    const { listing } = await readRequested(openHome, this.versions.link, request, current);
+    await agreeToListing(openHome, listing);
     await this.save({ listing });
     return this.snapshot();
   }
@@ -221,7 +221,8 @@ export class Subscription {
   newVersion(snapshot: Snapshot): Listing | null {
     const { newest } = this.versions;
     const { listing } = this.record;
-    if (!isSuccessor(listing, newest) || !holdsFeed(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version) return null;
+    if (!isSuccessor(listing, newest) || !isActiveSubscription(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version)
+      return null;
     if (keepsVersion(listing, newest)) return null;
     return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
   }
@@ -245,7 +246,7 @@ export class Subscription {
 
   /** Publishes the next request if it is due, and closes those of a stopped subscription. The caller must hold the task's mutex. */
   async reconcileRequests(caller: Caller): Promise<void> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     for (let hasPublished = false; ; ) {
       const snapshot = await this.#skipEarlierFeeds(await this.adoptVersion());
       const step = requestStep(snapshot);
@@ -255,7 +256,7 @@ export class Subscription {
       else {
         const { requestId, market } = step.request;
         const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
-        await tradeTools(participant, {}, market).outbox.performAgain(`close-${requestId.slice(2)}`, this.#account, call);
+        await tradeTools(openHome, {}, market).outbox.performAgain(`close-${requestId.slice(2)}`, this.#account, call);
       }
     }
   }
@@ -274,7 +275,7 @@ export class Subscription {
    */
   async #skipEarlierFeeds(snapshot: Snapshot): Promise<Snapshot> {
     const { fleet, first } = this.record;
-    if (fleet?.firstPeriod === undefined || fleet.firstPeriod <= first || !holdsFeed(snapshot)) return snapshot;
+    if (fleet?.firstPeriod === undefined || fleet.firstPeriod <= first || !isActiveSubscription(snapshot)) return snapshot;
     const { revision, last, budget } = limitsOf(snapshot);
     await this.save({
       first: fleet.firstPeriod,
@@ -290,33 +291,33 @@ export class Subscription {
   async #acceptByItself(snapshot: Snapshot): Promise<boolean> {
     const { fleet, listing } = this.record;
     const { newest } = this.versions;
-    if (fleet === undefined || !holdsFeed(snapshot) || !needsNoDecision(fleet, listing, newest)) return false;
-    if (this.newVersion(snapshot) === null && !fillsOtherwise(listing, newest)) return false;
+    if (fleet === undefined || !isActiveSubscription(snapshot) || !canAcceptAutomatically(fleet, listing, newest)) return false;
+    if (this.newVersion(snapshot) === null && !fillsColumnsDifferently(listing, newest)) return false;
     await this.save({ listing: newest });
     return true;
   }
 
   async #publish(snapshot: Snapshot, caller: Caller): Promise<void> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { subscriptionId: id, first, listing, secret, pseudonymIndex } = this.record;
     const { address, privateKey } = this.#account;
     const { signal, onProgress } = caller;
     const limits = limitsOf(snapshot);
     await renewFirst(this.#member, signal);
-    await participant.membership.requireLive(pseudonymIndex, 'consumer');
+    await openHome.membership.requireLive(pseudonymIndex, 'consumer');
 
-    const claim = await claimFor(participant, listing, this.#account);
-    const order = orderWords({ listing, secret }, address, { id, first, last: limits.last }, claim);
-    const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
+    const claim = await claimFor(openHome, listing, this.#account);
+    const order = buildOrderRequirement({ listing, secret }, address, { id, first, last: limits.last }, claim);
+    const description = { ...order, limits: limitsField(openHome.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
-    const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
+    const draft = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), description, terms);
 
     const guard = signingGuard(this.#member, address, signal, async () => {
       const now = await this.snapshot();
       const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
       return isDue && now.subscribed.version === listing.version ? null : say`The subscription has changed.`;
     });
-    await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
+    await publishDraft(openHome, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
   }
 
   /**
@@ -337,7 +338,7 @@ export class Subscription {
 
   /** Finishes the purchases in progress, and then tries to buy the oldest period that the rules allow. Returns whether there was one. */
   async #buyNext(caller: Caller): Promise<boolean> {
-    const { participant, throttles } = this.#member;
+    const { openHome, throttles } = this.#member;
     let snapshot = await this.snapshot();
     await this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
@@ -347,7 +348,7 @@ export class Subscription {
       }
 
     for (const [offerId, { atMs }] of this.setAside)
-      if (Math.abs(participant.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
+      if (Math.abs(openHome.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
     const offer = openOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot) === null);
     if (offer === undefined || snapshot.isOwnerRevoked) return false;
     await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
@@ -356,7 +357,7 @@ export class Subscription {
 
   async #buy(offer: FeedOffer, snapshot: Snapshot, caller: Caller): Promise<void> {
     const { offerId } = offer;
-    const judgesKnow = await judgesKnowDeliveries(this.#member.participant, offer.market);
+    const judgesKnow = await judgesKnowDeliveries(this.#member.openHome, offer.market);
     const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot);
     if (what !== null && !judgesKnow)
       throw new AppError('JUDGES_CANNOT_CHECK', {
@@ -365,12 +366,12 @@ export class Subscription {
         remedy: 'The subscription goes on by itself afterwards.',
       });
 
-    const work = await loadPurchase(this.#member.participant, offerId);
+    const work = await loadPurchase(this.#member.openHome, offerId);
     // Skip an offer that this home has already bought. An external chain can lose a purchase without the home being reconciled.
     // Buying again would do nothing, and the rounds would repeat without a pause.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
       const reason = say`This computer has bought this offer, but the chain shows it as open.`;
-      this.setAside.set(offerId, { reason, atMs: this.#member.participant.clock.nowMs() });
+      this.setAside.set(offerId, { reason, atMs: this.#member.openHome.clock.nowMs() });
       return;
     }
 
@@ -385,24 +386,25 @@ export class Subscription {
     } catch (error) {
       if (!isAppError(error) || transientErrors.includes(error.code) || !/^(OFFER|HEADER|DOWNLOAD)_/.test(error.code))
         return ignoreRefusal(error);
-      this.setAside.set(offerId, { reason: error.sentences.what, atMs: this.#member.participant.clock.nowMs() });
+      this.setAside.set(offerId, { reason: error.sentences.what, atMs: this.#member.openHome.clock.nowMs() });
     }
   }
 
   /** Notifies the user of new warnings, and returns the pause before the next round. */
   async #finishRound(): Promise<number | null> {
-    const { agenda, participant, throttles, closing } = this.#member;
+    const { agenda, openHome, throttles, closing } = this.#member;
     const snapshot = await this.snapshot();
     const { subscribed, books } = snapshot;
     const state = stateOf(snapshot);
     const period = lastEndedPeriod(snapshot);
-    const nowMs = participant.clock.nowMs();
+    const nowMs = openHome.clock.nowMs();
     const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
     agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
 
     const { version } = this.versions.newest;
     const restMs = this.record.fleet === undefined || this.setAside.size > 0 ? PAUSE_MS.rest : PAUSE_MS.machine;
-    if (holdsFeed(snapshot) && this.versions.isOlderThan(restMs)) await throttles.listings(closing, () => this.versions.refresh());
+    if (isActiveSubscription(snapshot) && this.versions.isOlderThan(restMs))
+      await throttles.listings(closing, () => this.versions.refresh());
     if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
     if (await this.#acceptByItself(snapshot)) return 0;
     await this.#notifyWarnings(snapshot);

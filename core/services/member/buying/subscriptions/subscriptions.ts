@@ -14,13 +14,13 @@ import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
 import { cleanupTask } from './cleanup-task.ts';
-import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
+import { chooseDestination, type FleetMembership, feedTable } from './destination.ts';
 import { exportFeed, requireOutsideTables } from './export-deliveries.ts';
 import { FleetRecords, fleetDocument } from './fleet-records.ts';
 import { requireFit } from './fleet-rules.ts';
@@ -28,15 +28,15 @@ import { subscriptionSubject } from './health.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
-import { failedDeliveries, holdsFeed } from './snapshot.ts';
+import { failedDeliveries, isActiveSubscription } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { VersionWatch } from './version-watch.ts';
 import { periodsView, refreshedView, subscriptionView } from './views.ts';
 
-export async function openSubscriptions(member: Member): Promise<Subscriptions> {
-  const { participant } = member;
-  const records = await participant.records(subscriptionDocument);
-  return new Subscriptions(member, records, new FleetRecords(participant.documents, await participant.records(fleetDocument)));
+export async function openSubscriptions(member: MemberContext): Promise<Subscriptions> {
+  const { openHome } = member;
+  const records = await openHome.records(subscriptionDocument);
+  return new Subscriptions(member, records, new FleetRecords(openHome.documents, await openHome.records(fleetDocument)));
 }
 
 export class Subscriptions implements Feature<'subscription.'> {
@@ -47,12 +47,12 @@ export class Subscriptions implements Feature<'subscription.'> {
   readonly mutex = createQueue();
   readonly cleanup: Task;
   readonly versionWatch: VersionWatch;
-  readonly #member: Member;
+  readonly #member: MemberContext;
   /** The subscriptions of each listing, newest first. Searching `all` for each machine would be slow in a large fleet. */
   readonly #byListing: Map<Hex, Subscription[]>;
   #hasBegun = false;
 
-  constructor(member: Member, records: readonly SubscriptionRecord[], fleets: FleetRecords) {
+  constructor(member: MemberContext, records: readonly SubscriptionRecord[], fleets: FleetRecords) {
     this.#member = member;
     this.fleets = fleets;
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
@@ -65,8 +65,8 @@ export class Subscriptions implements Feature<'subscription.'> {
   readonly handlers: Handlers<'subscription.'> = {
     'subscription.add': (request, caller) => this.#start(() => this.#add(request, caller)),
     'subscription.continue': (request, caller) => this.#start(() => this.#continueFound(request, caller)),
-    'subscription.found': ({ listing }) => foundViews(this.#member.participant, listing),
-    'subscription.buyers': ({ listing }) => buyersOf(this.#member.participant, listingNameIn(listing)?.listingId),
+    'subscription.found': ({ listing }) => foundViews(this.#member.openHome, listing),
+    'subscription.buyers': ({ listing }) => buyersOf(this.#member.openHome, listingNameIn(listing)?.listingId),
     'subscription.list': ({ withoutFleets, listingId, brief }) => {
       const chosen = this.all.filter((one) => one.listingId === (listingId ?? one.listingId) && !(withoutFleets && one.record.fleet));
       return Promise.all(chosen.map((subscription) => subscriptionView(this.#member, subscription, brief)));
@@ -148,7 +148,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     const fleet = checkFleet(this.fleets, record);
     for (const known of this.ofListing(record.listing.listingId)) {
       const snapshot = await known.snapshot();
-      if (!holdsFeed(snapshot)) continue;
+      if (!isActiveSubscription(snapshot)) continue;
 
       const { last, budget } = limitsOf(snapshot);
       const isSameStart = request.fromMs === undefined || [record.first, fleet?.firstPeriod].includes(known.record.first);
@@ -167,22 +167,22 @@ export class Subscriptions implements Feature<'subscription.'> {
 
   async #continueFound(request: RequestOf<'subscription.continue'>, caller: Caller): Promise<Subscription> {
     const member = this.#member;
-    const found = requireById([...this.all, ...(await findSubscriptions(member.participant))], request.subscriptionId);
+    const found = requireById([...this.all, ...(await findSubscriptions(member.openHome))], request.subscriptionId);
     if (found instanceof Subscription) {
       if (request.path === undefined || request.path === found.record.into) return found;
       throw subscribedAlready(found);
     }
-    const record = await recordOfFound(member.participant, found, request.listing);
+    const record = await recordOfFound(member.openHome, found, request.listing);
     return this.#store({ ...record, ...(await chooseDestination(member, feedTable(record.listing), request)) }, caller);
   }
 
   /** Stores a subscription, and publishes its request if one is due. */
   async #store(record: SubscriptionRecord, caller: Caller): Promise<Subscription> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     checkFleet(this.fleets, record);
-    await requireNotBoughtBefore(participant, record);
-    await agreeToListing(participant, record.listing);
-    await participant.documents.save(subscriptionDocument(record.subscriptionId), record);
+    await requireNotBoughtBefore(openHome, record);
+    await agreeToListing(openHome, record.listing);
+    await openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
 
     const subscription = new Subscription(this.#member, record, this.fleets);
     try {
@@ -190,7 +190,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     } catch (error) {
       // Remove the subscription again. The user sees that it has failed, so it must not start buying later.
       await subscription.close();
-      await participant.documents.remove(subscriptionDocument(record.subscriptionId));
+      await openHome.documents.remove(subscriptionDocument(record.subscriptionId));
       throw error;
     }
     this.all.unshift(subscription);
@@ -209,22 +209,22 @@ function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly
   throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 
-async function newRecord(member: Member, request: RequestOf<'subscription.add'>, { signal }: Caller): Promise<SubscriptionRecord> {
-  const { participant } = member;
+async function newRecord(member: MemberContext, request: RequestOf<'subscription.add'>, { signal }: Caller): Promise<SubscriptionRecord> {
+  const { openHome } = member;
   const known = await readAcceptedListing(member, request, signal);
   const { listing } = known;
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`, say`Buy it instead.`);
   requireDeadline(listing.feed, request.recordWithinSeconds);
 
-  const sinceMs = participant.clock.nowMs();
+  const sinceMs = openHome.clock.nowMs();
   const first = firstPeriodOf(listing.feed, request.fromMs ?? sinceMs);
   const last = lastPeriodOf(listing.feed.cadence, first, request.untilMs);
   const limits = { revision: 1, last, budget: budgetOf(listing, request.budget) };
-  const problem = await requirementProblem(participant, listing.conditions);
+  const problem = await requirementProblem(openHome, listing.conditions);
   if (problem !== null) throw problem;
   return {
     version: 1,
-    subscriptionId: toHex(participant.random.bytes(32)),
+    subscriptionId: toHex(openHome.random.bytes(32)),
     ...known,
     pseudonymIndex: request.pseudonymIndex,
     sinceMs,
@@ -240,7 +240,7 @@ async function newRecord(member: Member, request: RequestOf<'subscription.add'>,
 }
 
 /** Returns the fleet of which the feed is a machine, if any. Such a feed must fit the template, and can have no table of its own. */
-function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord): FleetPlace | undefined {
+function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord): FleetMembership | undefined {
   const fleet = fleets.destinationOf(listing.listingId)?.fleet;
   if (fleet === undefined) return undefined;
   if (into !== null) throw usesFleetTable(fleet);
@@ -248,7 +248,7 @@ function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord)
   return fleet;
 }
 
-function usesFleetTable({ name }: FleetPlace) {
+function usesFleetTable({ name }: FleetMembership) {
   return cannotBuy(
     'SUBSCRIPTION_IN_FLEET',
     say`This feed writes into the table of the fleet "${name}".`,

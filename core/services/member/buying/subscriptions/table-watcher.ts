@@ -9,7 +9,7 @@ import { type AppError, isAppError, isCancelled } from '../../../../base/app-err
 import { english, type LocalizedText, say } from '../../../../base/sentence.ts';
 import { isCsvPath } from '../../../../operations/destination.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { SubscriptionRecord } from './record.ts';
 
@@ -29,11 +29,11 @@ export interface TableWriter {
 }
 
 type Step = 'read' | 'upkeep';
-const watchersOfMembers = new WeakMap<Member, Map<string, TableWatcher>>();
+const watchersOfMembers = new WeakMap<MemberContext, Map<string, TableWatcher>>();
 const keyOf = (target: GrowingTarget) => JSON.stringify([target.path, target.bucket, contentIdOf(target)]);
 
 export class TableWatcher {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #target: GrowingTarget;
   readonly #name: string;
   readonly #notice: Omit<Notice, 'body'>;
@@ -50,7 +50,7 @@ export class TableWatcher {
   #reports = 0;
   #wakeCount = 0;
 
-  private constructor(member: Member, target: GrowingTarget, { subscriptionId: id, listing, fleet }: SubscriptionRecord) {
+  private constructor(member: MemberContext, target: GrowingTarget, { subscriptionId: id, listing, fleet }: SubscriptionRecord) {
     this.#member = member;
     this.#target = target;
     this.#name = fleet ? `table of fleet ${fleet.name}` : `table of subscription ${id}`;
@@ -59,7 +59,7 @@ export class TableWatcher {
     this.#pauseMs = target.bucket === null ? CHECK_MS.disk : CHECK_MS.bucket;
   }
 
-  static join(member: Member, target: GrowingTarget, record: SubscriptionRecord, writer: TableWriter): TableWatcher {
+  static join(member: MemberContext, target: GrowingTarget, record: SubscriptionRecord, writer: TableWriter): TableWatcher {
     const watchers = watchersOfMembers.get(member) ?? new Map<string, TableWatcher>();
     const watcher = watchers.get(keyOf(target)) ?? new TableWatcher(member, target, record);
     watchersOfMembers.set(member, watchers.set(keyOf(target), watcher));
@@ -84,7 +84,7 @@ export class TableWatcher {
   }
 
   async holdings(writer: TableWriter, target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
-    const holdings = await withTableLock(this.#member.participant, target, (tables) => {
+    const holdings = await withTableLock(this.#member.openHome, target, (tables) => {
       const failure = this.#failureOfOther('read', writer);
       if (failure !== undefined) throw failure;
       return this.#attempt('read', writer, tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
@@ -96,7 +96,7 @@ export class TableWatcher {
 
   /** Does one step of the upkeep. Returns false if another writer has just failed at it, because that writer shows the error. */
   maintain(writer: TableWriter, target: GrowingTarget, signal: AbortSignal): Promise<boolean> {
-    return withTableLock(this.#member.participant, target, async (tables) => {
+    return withTableLock(this.#member.openHome, target, async (tables) => {
       if (this.#failureOfOther('upkeep', writer) !== undefined) return false;
       await this.#attempt('upkeep', writer, tables.maintainTable(target, { signal }));
       return true;
@@ -116,7 +116,7 @@ export class TableWatcher {
     const target = this.#target;
     const reports = this.#reports;
     try {
-      const status = await withTableLock(this.#member.participant, target, (tables) => tables.checkTable(target, { signal }));
+      const status = await withTableLock(this.#member.openHome, target, (tables) => tables.checkTable(target, { signal }));
       await this.#wakeWriters(status, signal);
       if (this.#reports === reports) this.#reports = 0;
     } catch (error) {
@@ -145,7 +145,7 @@ export class TableWatcher {
   #failureOfOther(step: Step, writer: TableWriter): AppError | undefined {
     const failure = this.#failures.get(step);
     if (failure === undefined || failure.writer === writer) return undefined;
-    return Math.abs(this.#member.participant.clock.nowMs() - failure.atMs) < FAILURE_MS ? failure.error : undefined;
+    return Math.abs(this.#member.openHome.clock.nowMs() - failure.atMs) < FAILURE_MS ? failure.error : undefined;
   }
 
   async #attempt<Result>(step: Step, writer: TableWriter, work: Promise<Result>): Promise<Result> {
@@ -154,8 +154,7 @@ export class TableWatcher {
       this.#failures.delete(step);
       return result;
     } catch (error) {
-      if (isAppError(error) && !isCancelled(error))
-        this.#failures.set(step, { writer, error, atMs: this.#member.participant.clock.nowMs() });
+      if (isAppError(error) && !isCancelled(error)) this.#failures.set(step, { writer, error, atMs: this.#member.openHome.clock.nowMs() });
       throw error;
     }
   }

@@ -7,13 +7,13 @@
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { english, say } from '../../../../base/sentence.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
-import { paymentsCovered, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import type { Template } from '../../../../sharing/listings/template.ts';
 import { describeMiss, type Miss, resultOf } from '../../../../sharing/listings/template-check.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Delivered } from './delivery-table.ts';
 import { absentIn, isChecked } from './fleet-rules.ts';
@@ -30,14 +30,14 @@ interface SubscriptionPort {
 }
 
 export class TemplateChecks {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #subscription: SubscriptionPort;
   #known: { readonly template: Template; readonly results: CheckResults } | undefined;
   /** The periods that are checked, and those whose data this home lacks. */
   #done = new PeriodSet();
   #isSaved = true;
 
-  constructor(member: Member, subscription: SubscriptionPort) {
+  constructor(member: MemberContext, subscription: SubscriptionPort) {
     this.#member = member;
     this.#subscription = subscription;
   }
@@ -55,7 +55,7 @@ export class TemplateChecks {
 
   /** Whether a period outside its range has arrived recently. */
   get needsAttention(): boolean {
-    const nowMs = this.#member.participant.clock.nowMs();
+    const nowMs = this.#member.openHome.clock.nowMs();
     return this.results?.misses.values().some(({ miss, checkedMs }) => miss.kind === 'range' && nowMs - checkedMs < ATTENTION_MS) ?? false;
   }
 
@@ -65,26 +65,26 @@ export class TemplateChecks {
   }
 
   /** Checks the new periods for which `isFetched` holds. */
-  async update(standing: Standing, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
-    const { participant } = this.#member;
-    const { results, needsAttention: wasTold } = this;
+  async update(snapshot: SubscriptionSnapshot, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
+    const { openHome } = this.#member;
+    const { results, needsAttention: wasNotified } = this;
     const { fleet, listing } = this.#subscription.record;
     if (results === undefined || fleet === undefined) return;
     const done = this.#done;
     let outside: Miss | undefined;
-    for (const payment of paymentsCovered(standing, done).filter(isFetched)) {
+    for (const payment of paymentsCovered(snapshot, done).filter(isFetched)) {
       signal.throwIfAborted();
       const { offerId, period } = payment;
-      if ((await whyAbsent(participant, offerId, sealedForOf(listing, period))) === null) {
+      if ((await whyAbsent(openHome, offerId, sealedForOf(listing, period))) === null) {
         const miss = await this.#check(payment, fleet.template);
-        results.note(period, miss, participant.clock.nowMs());
+        results.note(period, miss, openHome.clock.nowMs());
         this.#isSaved = false;
         if (miss?.kind === 'range') outside = miss;
       }
       done.add(period);
     }
 
-    if (outside !== undefined && !wasTold) this.#notify(outside);
+    if (outside !== undefined && !wasNotified) this.#notify(outside);
     if (!this.#isSaved) await this.#subscription.save({ checks: results.stored });
     this.#isSaved = true;
   }
@@ -99,7 +99,7 @@ export class TemplateChecks {
 
   async #check({ offerId, period }: Delivered, template: Template): Promise<Miss | null> {
     const absent = absentIn(template, this.#subscription.record.listing);
-    return (await this.#member.participant.tables).checkTemplate(offerId, template, period, absent);
+    return (await this.#member.openHome.tables).checkTemplate(offerId, template, period, absent);
   }
 
   #notify(miss: Miss): void {

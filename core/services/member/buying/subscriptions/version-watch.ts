@@ -6,8 +6,8 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { readVersionNumbers } from '../../market/catalogue/read-version-numbers.ts';
-import type { Member } from '../../work/member.ts';
-import { holdsFeed } from './snapshot.ts';
+import type { MemberContext } from '../../work/member.ts';
+import { isActiveSubscription } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 60_000;
@@ -17,7 +17,7 @@ const ONE_BY_ONE_MS = 10 * 60_000;
 export class VersionWatch {
   /** Called once a minute with the newest known version of each machine's listing. */
   readonly listeners: ((versions: ReadonlyMap<Hex, number>) => void)[] = [];
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #all: readonly Subscription[];
   readonly #task: Task;
   /**
@@ -26,7 +26,7 @@ export class VersionWatch {
    */
   readonly #named = new WeakMap<Subscription, string>();
 
-  constructor(member: Member, all: readonly Subscription[]) {
+  constructor(member: MemberContext, all: readonly Subscription[]) {
     this.#member = member;
     this.#all = all;
     // This task raises no notice when it fails, because each machine's health already shows that the storage nodes do not answer.
@@ -44,25 +44,25 @@ export class VersionWatch {
 
   async #check(signal: AbortSignal): Promise<number> {
     const machines = this.#all.filter(
-      ({ record, lastSnapshot }) => record.fleet && (lastSnapshot === undefined || holdsFeed(lastSnapshot)),
+      ({ record, lastSnapshot }) => record.fleet && (lastSnapshot === undefined || isActiveSubscription(lastSnapshot)),
     );
     if (machines.length === 0) return PAUSE_MS;
-    const named = await readVersionNumbers(this.#member.participant, [...new Set(machines.map(({ listingId }) => listingId))]);
-    await Promise.all(machines.map((machine) => this.#update(machine, named?.get(machine.listingId), signal)));
+    const reported = await readVersionNumbers(this.#member.openHome, [...new Set(machines.map(({ listingId }) => listingId))]);
+    await Promise.all(machines.map((machine) => this.#update(machine, reported?.get(machine.listingId), signal)));
     const newest = new Map(machines.map(({ listingId, versions }) => [listingId, versions.newest.version]));
     for (const listener of this.listeners) listener(newest);
     return PAUSE_MS;
   }
 
-  async #update(machine: Subscription, named: readonly number[] | undefined, signal: AbortSignal): Promise<void> {
+  async #update(machine: Subscription, reported: readonly number[] | undefined, signal: AbortSignal): Promise<void> {
     const { versions, task } = machine;
     const known = versions.newest.version;
     const stamp =
-      named
+      reported
         ?.filter((version) => version > known)
         .sort()
         .join() ?? '';
-    const isDue = named === undefined ? versions.isOlderThan(ONE_BY_ONE_MS) : stamp !== '' && stamp !== this.#named.get(machine);
+    const isDue = reported === undefined ? versions.isOlderThan(ONE_BY_ONE_MS) : stamp !== '' && stamp !== this.#named.get(machine);
     if (!isDue || (await this.#member.throttles.listings(signal, () => versions.refresh())) !== null) return;
     this.#named.set(machine, stamp);
     if (versions.newest.version === known) return;

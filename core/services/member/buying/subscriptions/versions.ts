@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { versionChanges } from '../../../../operations/subscriptions.ts';
-import type { Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import type { SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { type Calendar, fixedCalendar } from '../../../../sharing/listings/calendar.ts';
 import { recordsWithin } from '../../../../sharing/listings/deadline.ts';
 import type { FeedRequest } from '../../../../sharing/listings/feed-books.ts';
@@ -28,15 +28,15 @@ export class Versions {
    * Until the first refresh, they are those of the accepted version.
    */
   calendar: Calendar;
-  readonly #participant: TradingHome;
+  readonly #openHome: TradingHome;
   readonly #subscribed: KnownListing;
   readonly #known = new Map<number, Listing>();
   #readAtMs = 0;
 
-  constructor(participant: TradingHome, subscribed: KnownListing) {
+  constructor(openHome: TradingHome, subscribed: KnownListing) {
     const { listing, secret } = subscribed;
     this.#subscribed = subscribed;
-    this.#participant = participant;
+    this.#openHome = openHome;
     this.link = linkOf({ listingId: listing.listingId, secret });
     this.newest = listing;
     this.calendar = fixedCalendar(listing.feed?.hours);
@@ -45,16 +45,16 @@ export class Versions {
 
   /** Whether at least `ageMs` have passed since the last attempt to read the newest version. */
   isOlderThan(ageMs: number): boolean {
-    return Math.abs(this.#participant.clock.nowMs() - this.#readAtMs) >= ageMs;
+    return Math.abs(this.#openHome.clock.nowMs() - this.#readAtMs) >= ageMs;
   }
 
   /** Reads the newest version. Returns an error instead of throwing it, because no delivery depends on this read. */
   async refresh(): Promise<AppError | null> {
-    this.#readAtMs = this.#participant.clock.nowMs();
+    this.#readAtMs = this.#openHome.clock.nowMs();
     try {
-      const known = await readListing(this.#participant, this.link);
+      const known = await readListing(this.#openHome, this.link);
       this.newest = known.listing;
-      this.calendar = await readCalendar(this.#participant, known);
+      this.calendar = await readCalendar(this.#openHome, known);
       return null;
     } catch (error) {
       if (!isAppError(error)) throw error;
@@ -64,7 +64,7 @@ export class Versions {
 
   /** Returns one version of the listing, and caches it. @throws the errors of {@link readListing} */
   async read(version: number): Promise<Listing> {
-    const listing = this.#known.get(version) ?? (await readBoughtVersion(this.#participant, this.#subscribed, version));
+    const listing = this.#known.get(version) ?? (await readBoughtVersion(this.#openHome, this.#subscribed, version));
     this.#known.set(version, listing);
     return listing;
   }
@@ -72,12 +72,12 @@ export class Versions {
 
 /** Reads the version that the buyer has accepted with a request, perhaps on another computer. It must follow `current`, if given. */
 export async function readRequested(
-  participant: TradingHome,
+  openHome: TradingHome,
   link: string,
   { version, price }: FeedRequest,
   current?: Listing,
 ): Promise<KnownListing> {
-  const known = await readListing(participant, link, version);
+  const known = await readListing(openHome, link, version);
   const follows = current === undefined || isSuccessor(current, known.listing);
   if (follows && known.listing.feed !== null && chainPrice(known.listing.price) === price) return known;
   throw new AppError('LISTING_CHANGED', {
@@ -106,7 +106,7 @@ export function changesBetween(current: Listing, next: Listing): (typeof version
 }
 
 /** Whether the owner had replaced the accepted version before the first request for it. Such a request gets no offers (rule O6). */
-export function isOvertaken({ subscribed, books }: Standing, next: Listing): boolean {
+export function isOvertaken({ subscribed, books }: SubscriptionSnapshot, next: Listing): boolean {
   const first = books.requestsOf(subscribed.subscriptionId).find(({ version }) => version === subscribed.version);
   return first !== undefined && first.publishedAt > next.sinceSeconds;
 }

@@ -17,9 +17,9 @@ import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
-import { machineFindings, type Viewed } from './findings.ts';
+import { machineFindings, type SubscriptionWithSnapshot } from './findings.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { lastShownPeriod, periodPage, periodStates } from './views.ts';
@@ -34,15 +34,15 @@ const VIEWERS_MAX = 2 * SERIES_READ_MAX;
  * `viewed` lists the subscriptions that `create` reads.
  */
 export async function cachedViewer(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   subject: object,
-  viewed: readonly Viewed[],
+  viewed: readonly SubscriptionWithSnapshot[],
   create: () => Viewer,
 ): Promise<Viewer> {
-  const { mtimeMs, nlink } = await stat(participant.receivedFolder(''));
-  const stamp = [mtimeMs, nlink, archiveOf(participant.home).revision, ...viewed.map(stampOf)].join();
-  const cache = viewers.get(participant) ?? new Map();
-  viewers.set(participant, cache);
+  const { mtimeMs, nlink } = await stat(openHome.receivedFolder(''));
+  const stamp = [mtimeMs, nlink, archiveOf(openHome.home).revision, ...viewed.map(cacheKeyOf)].join();
+  const cache = viewers.get(openHome) ?? new Map();
+  viewers.set(openHome, cache);
   const known = cache.get(subject);
   const viewer = known?.stamp === stamp ? known.viewer : create();
   cache.delete(subject);
@@ -51,30 +51,33 @@ export async function cachedViewer(
   return viewer;
 }
 
-function stampOf({ subscription: { record, versions }, snapshot }: Viewed): string {
+function cacheKeyOf({ subscription: { record, versions }, snapshot }: SubscriptionWithSnapshot): string {
   const refused = [...snapshot.gaps.values()].filter((reason) => reason !== null);
   return [snapshot.books.paidCount(), refused.length, record.listing.version, versions.newest.version, record.limits.last].join();
 }
 
-export function subscriptionViewer(participant: ReadingHome, { subscription: { record, versions }, snapshot }: Viewed): Viewer {
-  const { folders } = participant;
+export function subscriptionViewer(
+  openHome: ReadingHome,
+  { subscription: { record, versions }, snapshot }: SubscriptionWithSnapshot,
+): Viewer {
+  const { folders } = openHome;
   const { cadence, listingId } = snapshot.subscribed;
-  const chunks = deliveredChunks(participant, snapshot);
+  const chunks = deliveredChunks(openHome, snapshot);
   // Include the columns that newer versions of the listing add, because a subscriber receives them even without accepting those versions.
   const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
   const series = listedSeries({ ...record.listing, columns, cadence });
   return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
 }
 
-export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): Chunk[] {
-  const { folders } = participant;
+export function deliveredChunks(openHome: ReadingHome, snapshot: Snapshot): Chunk[] {
+  const { folders } = openHome;
   const { cadence, listingId, owner, promised } = snapshot.subscribed;
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
-  const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId));
+  const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId));
   const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
   const withData = (paid: PaidPeriod) => {
     if (paid.isArchived) return byPeriod.get(paid.period);
-    return delivered.has(paid.offerId) && hasReceived(participant, paid.offerId) ? paid : undefined;
+    return delivered.has(paid.offerId) && hasReceived(openHome, paid.offerId) ? paid : undefined;
   };
 
   const chunkOf = ({ offerId, period }: Pick<PaidPeriod, 'offerId' | 'period'>): Chunk => ({
@@ -82,7 +85,7 @@ export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): C
     ...timeOfPeriod(cadence, period),
     stamp: offerId,
     async *blocks(series, range) {
-      const what = await whyAbsent(participant, offerId, sealedForOf({ ...promised, listingId }, period));
+      const what = await whyAbsent(openHome, offerId, sealedForOf({ ...promised, listingId }, period));
       if (what !== null)
         throw new AppError('PURCHASE_NOT_RECEIVED', { what, consequence: 'Nothing was read.', remedy: 'Choose another time.' });
       yield* periodBlocks(folders.receivedFiles(offerId), series, range);
@@ -106,7 +109,7 @@ export function subscriptionPeriods(subscription: Subscription, snapshot: Snapsh
  * Returns the problems of one machine within a time range, such as skipped periods or values outside their limits.
  * `viewed` holds the machine's subscriptions.
  */
-export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): PeriodFinding[] {
+export function findingsWithin(viewed: readonly SubscriptionWithSnapshot[], { from, to }: Range): PeriodFinding[] {
   const [newest] = viewed;
   if (newest === undefined) return [];
   const { subscribed, nowSeconds } = newest.snapshot;
@@ -119,7 +122,7 @@ export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): 
  * Describes the period that contains `atMs`.
  * `cause` is always null, because a buyer lacks the readings that would explain why a period was not sold.
  */
-export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
+export async function subscriptionPeriod(member: MemberContext, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
   if (view === undefined) return null;
   const { startMs, endMs, state, offerId } = view;

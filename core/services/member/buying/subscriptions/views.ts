@@ -28,9 +28,9 @@ import { licenceOf, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { rulesAndHours } from '../../market/catalogue/read-listings.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
-import { failedCheckOf } from '../orders/order.ts';
+import { failedCheckMessage } from '../orders/order.ts';
 import { findingsOf } from './findings.ts';
 import { subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
@@ -76,8 +76,8 @@ export async function settledSnapshot(subscription: Subscription, { waits = true
   }
 }
 
-export function subscriptionView(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
-  return member.participant.index.reading(async () => {
+export function subscriptionView(member: MemberContext, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
+  return member.openHome.index.reading(async () => {
     const { snapshot, obstacle } = await settledSnapshot(subscription);
     const { subscribed, books } = snapshot;
     const { subscriptionId, cadence, first } = subscribed;
@@ -100,7 +100,7 @@ export function subscriptionView(member: Member, subscription: Subscription, isB
         changes: changesBetween(listing, next),
       },
       owner,
-      readers: await readersFor(member.participant, subscriptionId, listing),
+      readers: await readersFor(member.openHome, subscriptionId, listing),
       state,
       into,
       fleet: fleet === undefined ? null : { name: fleet.name, machine: fleet.machine },
@@ -150,7 +150,7 @@ export function periodStates(subscription: Subscription, snapshot: Snapshot): (p
 }
 
 /** Like {@link subscriptionView}, but first asks the storage nodes for the newest version. */
-export async function refreshedView(member: Member, subscription: Subscription): Promise<SubscriptionView> {
+export async function refreshedView(member: MemberContext, subscription: Subscription): Promise<SubscriptionView> {
   const failure = await subscription.versions.refresh();
   const view = await subscriptionView(member, subscription);
   if (failure === null) return view;
@@ -164,8 +164,8 @@ function versionView(listing: Listing) {
 }
 
 /** Returns the periods that have ended, newest first. */
-export function periodsView(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
-  return member.participant.index.reading(async () => {
+export function periodsView(member: MemberContext, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
+  return member.openHome.index.reading(async () => {
     const { snapshot } = await settledSnapshot(subscription);
     const periods = await periodPage(member, subscription, snapshot, page);
     await measure(subscription, snapshot, periods.items, page.withColumns === true);
@@ -193,7 +193,7 @@ async function measure({ collector, contents, record }: Subscription, snapshot: 
 }
 
 export async function periodPage(
-  member: Member,
+  member: MemberContext,
   subscription: Subscription,
   snapshot: Snapshot,
   page: PageRequest,
@@ -212,8 +212,8 @@ export async function periodPage(
   );
 
   const items: DeliveryView[] = [];
-  for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
-    const period = newest - place;
+  for (let index = offset; index < Math.min(total, offset + Math.min(limit, PAGE_MAX)); index++) {
+    const period = newest - index;
     const { fromMs: startMs, toMs: endMs } = periodRange(subscribed.cadence, period);
     const paid = books.settledFor(period);
     const offer = byPeriod.get(period);
@@ -252,14 +252,14 @@ function lastPeriodBeforeStop({ subscribed, books }: Snapshot): number {
 type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
 
 async function paidOutcome(
-  { participant }: Member,
+  { openHome }: MemberContext,
   { collector, record }: Subscription,
   paid: PaidPeriod,
   later: Set<string>,
 ): Promise<Outcome> {
   const { offerId, subscriptionId, period } = paid;
   if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has received this period.` };
-  const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
+  const absence = await whyAbsent(openHome, offerId, sealedForOf(record.listing, period));
   const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
 }
@@ -275,7 +275,7 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
   if (offer.state === 'sold')
     return snapshot.refused.has(offer.offerId)
-      ? { state: 'refused', reason: failedCheckOf(snapshot.subscribed.promised) }
+      ? { state: 'refused', reason: failedCheckMessage(snapshot.subscribed.promised) }
       : { state: 'waiting', reason: null };
 
   // These rules refuse an offer for good: wrong owner, version, contents or terms, a missed deadline, or a stopped subscription.
@@ -288,9 +288,9 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
   return { state: 'waiting', reason: refusalOf(offer, snapshot, failedDeliveries(snapshot).length > 0 ? purchaseRules : others) };
 }
 
-async function offerFacts({ participant }: Member, offerId: string | null, endMs: number) {
+async function offerFacts({ openHome }: MemberContext, offerId: string | null, endMs: number) {
   if (offerId === null) return { rows: null, recordedAfterSeconds: null };
-  return participant.index.read((tables) => {
+  return openHome.index.read((tables) => {
     const offer = tables.offer(BigInt(offerId));
     const recordedAt = offer === undefined ? null : tables.recordedSeconds(offer.datasetId);
     return {

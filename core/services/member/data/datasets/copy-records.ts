@@ -21,8 +21,8 @@ export type Copied = z.infer<typeof copiedSchema>;
 
 export const copiedDocument = documentFamily('copied-', copiedSchema);
 
-export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
-  return participant.records(copiedDocument);
+export function copiedDatasets(openHome: LocalHome): Promise<Copied[]> {
+  return openHome.records(copiedDocument);
 }
 
 /** Returns the record of a dataset's copies, or an empty record if it was never copied. */
@@ -35,6 +35,6 @@ export function saveCopied({ documents }: LocalHome, copied: Copied): Promise<vo
 }
 
 /** Returns the member's own dataset for the id of a delegate's copy. Any other id is returned as it is. */
-export async function sourceOfCopy(participant: LocalHome, datasetId: Hex): Promise<Hex> {
-  return (await copiedDatasets(participant)).find(({ copyIds }) => copyIds.includes(datasetId))?.datasetId ?? datasetId;
+export async function sourceOfCopy(openHome: LocalHome, datasetId: Hex): Promise<Hex> {
+  return (await copiedDatasets(openHome)).find(({ copyIds }) => copyIds.includes(datasetId))?.datasetId ?? datasetId;
 }

@@ -28,7 +28,7 @@ import { innerKeyOf } from '../../../../sharing/seal/keys.ts';
 import { type CheckedSeal, type SealedFor, sealPurposeSchema } from '../../../../sharing/seal/purpose.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { loadDeletion, newDeletion, saveDeletion } from './deletion-records.ts';
 import { deletionFinder } from './node-deletion.ts';
 
@@ -54,12 +54,12 @@ const mutexOf = createKeyedQueue<string>();
  * This comes from the home's own documents, because a forged chain could otherwise slip readings into a share.
  */
 async function sealedForRecord(
-  participant: Participant,
+  openHome: OpenHome,
   { datasetId, salt, owner }: Pick<DatasetWork, 'datasetId' | 'salt' | 'owner'>,
   known: DatasetWork | undefined,
 ): Promise<SealedFor | null> {
   if (known?.sealed) return { listingId: listingIdOf(owner, known.sealed.listingSalt), period: known.sealed.period };
-  for (const listing of (await storedListings(participant)).map(newestListing).filter(({ sealedData }) => sealedData)) {
+  for (const listing of (await storedListings(openHome)).map(newestListing).filter(({ sealedData }) => sealedData)) {
     const period = listing.feed && periodOfSalt(listing.listingId, salt);
     if (listing.datasetId === datasetId || period !== null) return { listingId: listing.listingId, period };
   }
@@ -67,16 +67,16 @@ async function sealedForRecord(
 }
 
 export class DatasetFetcher {
-  readonly #participant: Participant;
+  readonly #openHome: OpenHome;
   readonly #history: ChainHistory;
   readonly #options: FetchOptions;
   readonly #isDeleted: ReturnType<typeof deletionFinder>;
 
-  constructor(participant: Participant, options: FetchOptions) {
-    this.#participant = participant;
-    this.#history = createChainHistory(participant.index);
+  constructor(openHome: OpenHome, options: FetchOptions) {
+    this.#openHome = openHome;
+    this.#history = createChainHistory(openHome.index);
     this.#options = options;
-    this.#isDeleted = deletionFinder(participant);
+    this.#isDeleted = deletionFinder(openHome);
   }
 
   /**
@@ -84,11 +84,11 @@ export class DatasetFetcher {
    * @throws AppError if the PKG or the storage nodes cannot provide the dataset
    */
   fetch(keyed: Keyed<RecordedDataset>): Restored {
-    return mutexOf(`${this.#participant.home} ${keyed.item.datasetId}`, () => this.#restore(keyed));
+    return mutexOf(`${this.#openHome.home} ${keyed.item.datasetId}`, () => this.#restore(keyed));
   }
 
   async #restore({ keys, item }: Keyed<RecordedDataset>): Restored {
-    const { documents, network, engine, parameters, chain, pkg } = this.#participant;
+    const { documents, network, engine, parameters, chain, pkg } = this.#openHome;
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;
     if ((await loadDeletion(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
@@ -102,7 +102,7 @@ export class DatasetFetcher {
     if (record !== null && (await this.#isDeleted(keys, datasetId))) {
       const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
       const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
-      await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
+      await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#openHome.clock.nowMs() }));
       return { state: 'deleted', known: false };
     }
 
@@ -117,7 +117,7 @@ export class DatasetFetcher {
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
 
     if (folder === undefined)
-      await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#participant, { datasetId, salt, owner }, known));
+      await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#openHome, { datasetId, salt, owner }, known));
     const found = folder ?? (await this.#describeFolder(datasetId));
     if (found?.seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
@@ -145,7 +145,7 @@ export class DatasetFetcher {
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
-    if (work.sealed) await this.#participant.membership.noteSeals();
+    if (work.sealed) await this.#openHome.membership.noteSeals();
     await this.#options.prepare?.(work);
     await documents.save(datasetDocument(datasetId), work);
     return { state: work.state, known: false };
@@ -153,12 +153,12 @@ export class DatasetFetcher {
 
   /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
   async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
-    const tables = await this.#participant.tables;
+    const tables = await this.#openHome.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
       const { seed, original, seal } = await tables.document(datasetId);
       return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [], seal };
     }
-    const document = await (await (await this.#participant.version1)?.restore.files())?.description({ kind: 'own', datasetId });
+    const document = await (await (await this.#openHome.version1)?.restore.files())?.description({ kind: 'own', datasetId });
     if (document === undefined) return undefined;
     const { received, file } = document;
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
@@ -166,7 +166,7 @@ export class DatasetFetcher {
 
   /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
   async #fetchHeader(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
-    const { engine } = this.#participant;
+    const { engine } = this.#openHome;
     return this.#fromProxies(keys, async (proxy, number) => {
       const stored = await proxy.getHeader(recorded);
       try {
@@ -187,7 +187,7 @@ export class DatasetFetcher {
     sealedFor: SealedFor | null,
   ): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
-    const tables = await this.#participant.tables;
+    const tables = await this.#openHome.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
     const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
@@ -197,7 +197,7 @@ export class DatasetFetcher {
     const expected = { datasetId, datasetRoot, asked: null, origin: { owner: keys.account.address, sealedFor } };
     const verdict = await tables.bringBack(datasetId, { key, label, innerKey: innerKeyOf(keys.account, datasetId) }, expected, transfer);
     if (verdict.ok) return;
-    const version1 = sealedFor === null && (await (await this.#participant.version1)?.restore.files());
+    const version1 = sealedFor === null && (await (await this.#openHome.version1)?.restore.files());
     if (!version1) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
     await version1.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
@@ -206,18 +206,18 @@ export class DatasetFetcher {
   /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons, and its cause is any outage. */
   async #fromProxies<Result>(
     keys: PseudonymKeys,
-    ask: (proxy: ReturnType<Participant['proxies']>[number], number: number) => Promise<Result>,
+    ask: (proxy: ReturnType<OpenHome['proxies']>[number], number: number) => Promise<Result>,
   ): Promise<Result> {
     const reasons: Sentence[] = [];
     let outage: AppError | undefined;
-    for (const [position, proxy] of this.#participant.proxies(keys, everyProxy(this.#participant.network)).entries())
+    for (const [position, proxy] of this.#openHome.proxies(keys, everyProxy(this.#openHome.network)).entries())
       try {
         return await ask(proxy, position + 1);
       } catch (error) {
         this.#options.signal?.throwIfAborted();
         if (!(error instanceof AppError)) throw error;
         // Only a current node's failure counts as a temporary outage, because a retired node may be switched off for good.
-        if (isTransient(error) && position < this.#participant.network.proxies.length) outage = error;
+        if (isTransient(error) && position < this.#openHome.network.proxies.length) outage = error;
         reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
       }
     const { code, sentences } = notRestorable(say`No storage node could deliver it: ${listed(reasons, ' ')}`);

@@ -22,14 +22,14 @@ export const READS_AT_ONCE = 16;
 const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonly own: DatasetWork[] }>();
 
 /** Lists the datasets, except those that hold one period of a feed. Returns the same array until one of the listed datasets changes. */
-export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
-  const all = await participant.records(datasetDocument, await otherDatasetDocuments(participant.documents));
-  const last = lastListed.get(participant);
+export async function datasets(openHome: LocalHome): Promise<DatasetWork[]> {
+  const all = await openHome.records(datasetDocument, await otherDatasetDocuments(openHome.documents));
+  const last = lastListed.get(openHome);
   if (last?.all === all) return last.own;
   const found = all.filter(({ ofFeed }) => ofFeed !== true);
-  const isUnchanged = last?.own.length === found.length && found.every((work, place) => work === last.own[place]);
+  const isUnchanged = last?.own.length === found.length && found.every((work, index) => work === last.own[index]);
   const own = isUnchanged ? last.own : found;
-  lastListed.set(participant, { all, own });
+  lastListed.set(openHome, { all, own });
   return own;
 }
 
@@ -41,8 +41,8 @@ interface Overview {
 /** `datasets` returns the same array until a dataset changes, so an overview is valid for as long as its array. */
 const overviews = new WeakMap<readonly DatasetWork[], Overview>();
 
-export async function datasetOverview(participant: LocalHome): Promise<Overview> {
-  const all = await datasets(participant);
+export async function datasetOverview(openHome: LocalHome): Promise<Overview> {
+  const all = await datasets(openHome);
   const overview = overviews.get(all) ?? {
     newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
     halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
@@ -79,36 +79,36 @@ export function requireUnsealed({ sealed, name }: DatasetWork): void {
  * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
  */
-export async function removeDataset(participant: TradingHome, datasetId: Hex, stop?: () => Promise<void>): Promise<void> {
-  await requireUnrecorded(participant, datasetId);
+export async function removeDataset(openHome: TradingHome, datasetId: Hex, stop?: () => Promise<void>): Promise<void> {
+  await requireUnrecorded(openHome, datasetId);
   await stop?.();
   // The background work may have begun to record the dataset before it stopped.
-  await requireUnrecorded(participant, datasetId);
+  await requireUnrecorded(openHome, datasetId);
   // The dataset has no offers, so its lineage (where its data came from) and its terms of use are needed only if it has parts, or was
   // copied to a delegate.
-  const isUsed = (await hasParts(participant, datasetId)) || (await hasDocument(participant.documents, copiedDocument(datasetId)));
-  await eraseDataset(participant, datasetId, { isUnused: !isUsed });
+  const isUsed = (await hasParts(openHome, datasetId)) || (await hasDocument(openHome.documents, copiedDocument(datasetId)));
+  await eraseDataset(openHome, datasetId, { isUnused: !isUsed });
 }
 
-export async function hasParts(participant: LocalHome, datasetId: Hex): Promise<boolean> {
-  return (await participant.records(lineageDocument)).some(({ part }) => part?.sourceId === datasetId);
+export async function hasParts(openHome: LocalHome, datasetId: Hex): Promise<boolean> {
+  return (await openHome.records(lineageDocument)).some(({ part }) => part?.sourceId === datasetId);
 }
 
 /** Removes a dataset's files, and then its documents. After a crash it is still listed, and the caller can repeat this. */
-export async function eraseDataset(participant: LocalHome, datasetId: Hex, { isUnused }: { readonly isUnused: boolean }): Promise<void> {
-  await (await participant.tables).remove(datasetId);
-  await removeRecord(participant.documents, datasetDocument(datasetId), { isUnused });
+export async function eraseDataset(openHome: LocalHome, datasetId: Hex, { isUnused }: { readonly isUnused: boolean }): Promise<void> {
+  await (await openHome.tables).remove(datasetId);
+  await removeRecord(openHome.documents, datasetDocument(datasetId), { isUnused });
 }
 
 /** A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it. */
-export async function isRemovable(participant: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
-  if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
-  return (await participant.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
+export async function isRemovable(openHome: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
+  if (state === 'recorded' || state === 'ready' || (await openHome.outbox.has(`record-${datasetId.slice(2)}`))) return false;
+  return (await openHome.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
 }
 
-async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Promise<void> {
-  const work = await requireDataset(participant, datasetId);
-  if (await isRemovable(participant, work)) return;
+async function requireUnrecorded(openHome: TradingHome, datasetId: Hex): Promise<void> {
+  const work = await requireDataset(openHome, datasetId);
+  if (await isRemovable(openHome, work)) return;
   const what = say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`;
   const consequence = 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.';
   const remedy = 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.';
@@ -116,8 +116,8 @@ async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Prom
 }
 
 /** Stores the owner's confirmation that the doubtful units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
-export async function confirmUnits(participant: LocalHome, datasetId: Hex): Promise<void> {
-  await requireDataset(participant, datasetId);
-  const tables = await participant.tables;
+export async function confirmUnits(openHome: LocalHome, datasetId: Hex): Promise<void> {
+  await requireDataset(openHome, datasetId);
+  const tables = await openHome.tables;
   if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
 }

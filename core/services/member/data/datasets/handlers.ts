@@ -17,7 +17,7 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { contentsView, lossesOf } from '../../selling/offers/contents.ts';
 import { Matcher } from '../../selling/offers/matcher.ts';
 import { requireAgreementFor } from '../../selling/shares/exposure.ts';
-import { type Handlers, type Member, progressOf } from '../../work/member.ts';
+import { type Handlers, type MemberContext, progressOf } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
 import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from './datasets.ts';
@@ -33,26 +33,26 @@ import { datasetView, describeDatasetById } from './views.ts';
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
 export function datasetHandlers(
-  member: Member,
+  member: MemberContext,
   watched: Pick<WatchedFolder, 'note'>,
 ): Omit<Handlers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
-  const { participant } = member;
-  const stored = storedHandlers(participant.folders, participant.documents, () => datasets(participant));
+  const { openHome } = member;
+  const stored = storedHandlers(openHome.folders, openHome.documents, () => datasets(openHome));
   return {
     ...stored,
     'dataset.list': (request) => listDatasets(member, request),
     'dataset.summary': () => summarizeDatasets(member),
     'dataset.get': ({ datasetId }) => describeDatasetById(member, datasetId as Hex),
     'dataset.current': async ({ datasetId }, { signal }) => {
-      requireUpgraded(participant);
-      const work = await tableOfDataset(participant, datasetId as Hex, { signal });
-      const misreadUnits = await (await participant.tables).misreadUnits(work.datasetId);
+      requireUpgraded(openHome);
+      const work = await tableOfDataset(openHome, datasetId as Hex, { signal });
+      const misreadUnits = await (await openHome.tables).misreadUnits(work.datasetId);
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
     },
     'dataset.import': async (request, { signal, onProgress }) => {
-      const published = request.requestId === undefined ? undefined : await requirePublishedRequest(participant, request.requestId as Hex);
+      const published = request.requestId === undefined ? undefined : await requirePublishedRequest(openHome, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
-      const { work, report } = await importDataset(participant, request, watch, published?.requirement);
+      const { work, report } = await importDataset(openHome, request, watch, published?.requirement);
       member.changed('datasets');
       for (const file of [request.path, ...(request.morePaths ?? [])])
         if (typeof file === 'string') await watched.note(file, work.datasetId);
@@ -60,8 +60,8 @@ export function datasetHandlers(
     },
     'dataset.cut': (request, caller) => cutDataset(member, request, caller),
     'dataset.contents': async ({ datasetId, cut }, { signal }) => {
-      const source = await tableOfDataset(participant, datasetId as Hex, { signal });
-      return contentsView(await (await participant.tables).cutContents(source.datasetId, cut));
+      const source = await tableOfDataset(openHome, datasetId as Hex, { signal });
+      return contentsView(await (await openHome.tables).cutContents(source.datasetId, cut));
     },
     'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => copyForRequest(member, datasetId as Hex, requestId as Hex, columns),
     'dataset.publish': ({ datasetId, prove = false, acceptUnsealed }, caller) =>
@@ -71,19 +71,19 @@ export function datasetHandlers(
       return describeDatasetById(member, datasetId as Hex);
     },
     'dataset.confirm-units': async ({ datasetId }) => {
-      await confirmUnits(participant, datasetId as Hex);
+      await confirmUnits(openHome, datasetId as Hex);
       member.changed('datasets');
       return {};
     },
-    'dataset.removedReadings': ({ datasetId }) => removedReadings(participant, datasetId as Hex),
+    'dataset.removedReadings': ({ datasetId }) => removedReadings(openHome, datasetId as Hex),
     'dataset.confirm-gaps': async ({ datasetId }) => {
-      await confirmGaps(participant, datasetId as Hex);
+      await confirmGaps(openHome, datasetId as Hex);
       member.changed('datasets');
       return {};
     },
-    'dataset.save': (request, { signal }) => saveOriginalFile(participant, request, { signal }),
+    'dataset.save': (request, { signal }) => saveOriginalFile(openHome, request, { signal }),
     'dataset.remove': async ({ datasetId }) => {
-      await removeDataset(participant, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
+      await removeDataset(openHome, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
       member.changed('datasets', 'outbox');
       return {};
     },
@@ -96,13 +96,13 @@ export function datasetHandlers(
 }
 
 async function listDatasets(
-  member: Member,
+  member: MemberContext,
   { search, partsOf, archived = false, withoutOfferParts = false, ...page }: RequestOf<'dataset.list'>,
 ): Promise<Page<DatasetView>> {
-  const { participant } = member;
-  const known = search ? await lineages(participant) : undefined;
-  const parts = await knownParts(participant);
-  const { newestFirst } = await datasetOverview(participant);
+  const { openHome } = member;
+  const known = search ? await lineages(openHome) : undefined;
+  const parts = await knownParts(openHome);
+  const { newestFirst } = await datasetOverview(openHome);
   const names = new Map(search ? newestFirst.map(({ datasetId, name }) => [datasetId, name]) : []);
 
   const candidates = newestFirst.filter((work) => partsOf !== undefined || archived === (work.archived === true));
@@ -119,14 +119,14 @@ async function listDatasets(
   });
 
   const { items, total } = pageOf(found, page);
-  const offered = Map.groupBy(await participant.records(saleDocument), ({ datasetId }) => datasetId);
+  const offered = Map.groupBy(await openHome.records(saleDocument), ({ datasetId }) => datasetId);
   const views = await mapConcurrently(items, READS_AT_ONCE, (work) => datasetView(member, work, offered.get(work.datasetId)?.length ?? 0));
   return { items: views, total };
 }
 
-async function summarizeDatasets(member: Member): Promise<ResponseOf<'dataset.summary'>> {
-  const { participant, agenda } = member;
-  const { newestFirst, halfDone } = await datasetOverview(participant);
+async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dataset.summary'>> {
+  const { openHome, agenda } = member;
+  const { newestFirst, halfDone } = await datasetOverview(openHome);
   // Find the datasets whose publishing is stuck.
   // If its first step failed, a dataset is still `imported`, and only the agenda knows of the failure.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
@@ -136,15 +136,15 @@ async function summarizeDatasets(member: Member): Promise<ResponseOf<'dataset.su
   return { total: newestFirst.length, stopped: stopped.map(({ datasetId, name }) => ({ datasetId, name })) };
 }
 
-async function cutDataset(member: Member, request: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {
-  const { participant } = member;
+async function cutDataset(member: MemberContext, request: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {
+  const { openHome } = member;
   const { datasetId, cut, name } = request;
   const watch = watchFor(caller, 'cut');
-  const planned = await planPart(participant, await tableOfDataset(participant, datasetId as Hex, watch), cut);
-  const { work, isNew } = await makePart(participant, planned, { name }, watch);
+  const planned = await planPart(openHome, await tableOfDataset(openHome, datasetId as Hex, watch), cut);
+  const { work, isNew } = await makePart(openHome, planned, { name }, watch);
   member.changed('datasets');
 
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const columns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
   const blankRows = await tables.cutBlankRows(planned.source.datasetId, cut);
   const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), beyond: [], columns };
@@ -152,29 +152,34 @@ async function cutDataset(member: Member, request: RequestOf<'dataset.cut'>, cal
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
-async function copyForRequest(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
-  const { participant } = member;
-  requireUpgraded(participant);
-  const { requirement } = await requirePublishedRequest(participant, requestId);
-  const source = await tableOfDataset(participant, datasetId);
-  const known = await Matcher.of(participant).columnsOf(source);
+async function copyForRequest(member: MemberContext, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
+  const { openHome } = member;
+  requireUpgraded(openHome);
+  const { requirement } = await requirePublishedRequest(openHome, requestId);
+  const source = await tableOfDataset(openHome, datasetId);
+  const known = await Matcher.of(openHome).columnsOf(source);
   // Ignore the request's conditions in two cases. If only a part of the dataset can meet them, they are checked when that part is offered.
   // If the owner chose the columns, they get their units in any case, and the copy then shows which conditions they meet.
   const slots =
     chosen !== undefined || crossesPeriod(known, askedPeriod(requirement))
       ? requirement.slots.map((slot) => ({ ...slot, claims: [] }))
       : requirement.slots;
-  const work = await copyWithUnits(participant, source, known, { ...requirement, slots }, chosen);
+  const work = await copyWithUnits(openHome, source, known, { ...requirement, slots }, chosen);
   member.changed('datasets');
   return datasetView(member, work, 0);
 }
 
 /** Hands a dataset to the agenda, which takes the steps that are left. Even a ready dataset may still lack proofs. */
-async function publishDataset(member: Member, datasetId: Hex, prove: boolean, caller: Caller): Promise<ResponseOf<'dataset.publish'>> {
-  const { participant, agenda } = member;
-  requireUpgraded(participant);
-  const work = await tableOfDataset(participant, datasetId, { signal: caller.signal });
+async function publishDataset(
+  member: MemberContext,
+  datasetId: Hex,
+  prove: boolean,
+  caller: Caller,
+): Promise<ResponseOf<'dataset.publish'>> {
+  const { openHome, agenda } = member;
+  requireUpgraded(openHome);
+  const work = await tableOfDataset(openHome, datasetId, { signal: caller.signal });
   await requireAgreementFor(member, caller.acceptUnsealed, work);
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
-  return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
+  return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await openHome.prover.engine() } : {}) };
 }

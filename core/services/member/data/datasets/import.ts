@@ -21,7 +21,7 @@ import { importWithReport } from './tables.ts';
  * @throws AppError `DATASET_*`
  */
 export async function importDataset(
-  participant: LocalHome,
+  openHome: LocalHome,
   request: ImportRequest,
   watch: Watch,
   requirement?: Requirement,
@@ -30,13 +30,13 @@ export async function importDataset(
   const files = [path, ...morePaths];
   const units = expectedUnits(request, requirement);
   const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
-  const { work, report } = await importWithReport(participant, files, choice, watch);
+  const { work, report } = await importWithReport(openHome, files, choice, watch);
 
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   if (request.savePreset !== undefined) {
     const { name, accepted } = request.savePreset;
-    const earlier = (await importPresets(participant.documents)).find((preset) => preset.name === name);
-    await savePreset(participant.documents, {
+    const earlier = (await importPresets(openHome.documents)).find((preset) => preset.name === name);
+    await savePreset(openHome.documents, {
       name,
       header: await tables.header(files, answers),
       answers: report.answers,

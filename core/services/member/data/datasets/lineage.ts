@@ -43,35 +43,35 @@ const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
  * Returns a dataset's stored lineage, or derives one from its table.
  * @throws AppError if the dataset has neither a stored lineage nor a readable table
  */
-export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise<Lineage> {
-  const known = derived.get(participant) ?? new Map<Hex, Lineage>();
-  derived.set(participant, known);
-  const stored = (await participant.documents.load(lineageDocument(datasetId))) ?? known.get(datasetId);
+export async function lineageOf(openHome: LocalHome, datasetId: Hex): Promise<Lineage> {
+  const known = derived.get(openHome) ?? new Map<Hex, Lineage>();
+  derived.set(openHome, known);
+  const stored = (await openHome.documents.load(lineageDocument(datasetId))) ?? known.get(datasetId);
   if (stored !== undefined) return stored;
-  const lineage = lineageOfTable(datasetId, await (await participant.tables).document(datasetId));
-  const work = await participant.documents.load(datasetDocument(datasetId));
+  const lineage = lineageOfTable(datasetId, await (await openHome.tables).document(datasetId));
+  const work = await openHome.documents.load(datasetDocument(datasetId));
   if (!work?.ofFeed) known.set(datasetId, lineage);
   return lineage;
 }
 
 /** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */
-export async function saveDerivedLineage(participant: LocalHome, datasetId: Hex): Promise<void> {
-  const lineage = (await lineages(participant)).get(datasetId);
-  if (lineage !== undefined) await saveLineage(participant, lineage);
+export async function saveDerivedLineage(openHome: LocalHome, datasetId: Hex): Promise<void> {
+  const lineage = (await lineages(openHome)).get(datasetId);
+  if (lineage !== undefined) await saveLineage(openHome, lineage);
 }
 
 const memoizedLineages = memoized<ReadonlyMap<Hex, Lineage>>();
 
 /** Returns the lineage of all datasets, also of deleted ones. Returns the same map until a dataset changes. */
-export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex, Lineage>> {
-  const works = await datasets(participant);
-  const stored = await participant.records(lineageDocument);
-  return memoizedLineages(participant, [works, stored], async () => {
+export async function lineages(openHome: LocalHome): Promise<ReadonlyMap<Hex, Lineage>> {
+  const works = await datasets(openHome);
+  const stored = await openHome.records(lineageDocument);
+  return memoizedLineages(openHome, [works, stored], async () => {
     const found = new Map(stored.map((lineage) => [lineage.datasetId, lineage]));
     const lacking = works.filter(({ version, datasetId }) => version === 2 && !found.has(datasetId));
     await mapConcurrently(lacking, READS_AT_ONCE, async ({ datasetId }) => {
       // A damaged dataset is left out, so its overlap counts as unknown. The matcher reports the dataset as unreadable.
-      const [read] = await Promise.allSettled([lineageOf(participant, datasetId)]);
+      const [read] = await Promise.allSettled([lineageOf(openHome, datasetId)]);
       if (read.status === 'fulfilled') found.set(datasetId, read.value);
     });
     return found;
@@ -82,17 +82,17 @@ type Parts = ReadonlyMap<Hex, NonNullable<Lineage['part']>>;
 const partsCache = new WeakMap<readonly Lineage[], Parts>();
 
 /** Maps the id of each part, also of a deleted one, to how it was made. Reads no table. */
-export async function knownParts(participant: LocalHome): Promise<Parts> {
-  const stored = await participant.records(lineageDocument);
+export async function knownParts(openHome: LocalHome): Promise<Parts> {
+  const stored = await openHome.records(lineageDocument);
   const found = partsCache.get(stored) ?? new Map(stored.flatMap(({ datasetId, part }) => (part ? [[datasetId, part] as const] : [])));
   partsCache.set(stored, found);
   return found;
 }
 
 /** Lists the parts of a dataset, and their parts. A part in between may have been deleted. */
-export async function partsOf(participant: LocalHome, datasetId: Hex): Promise<Hex[]> {
-  const parts = await knownParts(participant);
-  const existing = new Set((await datasets(participant)).map((work) => work.datasetId));
+export async function partsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
+  const parts = await knownParts(openHome);
+  const existing = new Set((await datasets(openHome)).map((work) => work.datasetId));
   const ids = [...parts.keys()].map((id) => ({ datasetId: id }));
   const descendants = underSources(ids, (id) => parts.get(id)?.sourceId, datasetId);
   return descendants.map(({ item }) => item.datasetId).filter((id) => existing.has(id));

@@ -12,7 +12,7 @@ import { resultsOf } from '../../../../sharing/service-ports.ts';
 import { type DeletionOrder, deletionMark } from '../../../../sharing/trade/deletion.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { proxyClients } from '../../../network/proxy-clients.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { Deletion } from './deletion-records.ts';
 
 type Client = ReturnType<typeof proxyClients>[number];
@@ -20,18 +20,18 @@ type NodeResponse = Pick<NodeDeletionView, 'state' | 'until' | 'error'>;
 
 /** Sends the order to the nodes that have not confirmed it, also to retired ones. Returns the state of every node. */
 export function deleteAtNodes(
-  participant: Participant,
+  openHome: OpenHome,
   { datasetId, pseudonymIndex, nodes, asksAll }: Deletion,
   sent: NonNullable<Deletion['sent']>,
   signal: AbortSignal,
 ): Promise<Deletion['nodes']> {
-  const { network, world } = participant;
-  const keys = participant.keysOf(pseudonymIndex);
+  const { network, world } = openHome;
+  const keys = openHome.keysOf(pseudonymIndex);
   const order = { ...sent, mark: deletionMark(keys, network.chain.chainId, datasetId) };
   return Promise.all(
-    everyProxy(network).map(async (proxy, place) => {
+    everyProxy(network).map(async (proxy, position) => {
       const { index: number, url, signingKey } = proxy;
-      const node = { number, url, signingKey, retired: place >= network.proxies.length };
+      const node = { number, url, signingKey, retired: position >= network.proxies.length };
       const confirmed = nodes.find((known) => known.signingKey === signingKey && known.state === 'deleted');
       if (confirmed !== undefined && !asksAll) return confirmed;
       const response = await deleteAtNode(world.storageNodes(network, [proxy], keys)[0] as Client, datasetId, order, signal);
@@ -69,7 +69,7 @@ async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder,
  * Returns a function that tells whether a node holds the owner's order to delete a dataset.
  * A node that does not answer is not asked again, so it delays a restore only once.
  */
-export function deletionFinder({ network, world }: Participant): (keys: PseudonymKeys, datasetId: Hex) => Promise<boolean> {
+export function deletionFinder({ network, world }: OpenHome): (keys: PseudonymKeys, datasetId: Hex) => Promise<boolean> {
   const reachable = new Set(everyProxy(network));
   return async (keys, datasetId) => {
     const proxies = [...reachable];

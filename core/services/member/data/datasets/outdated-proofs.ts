@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { keysId } from '../../../../sharing/ceremony.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { datasets } from './datasets.ts';
 
 const seenDocument = singleDocument('keys-seen', z.object({ version: z.literal(1), keys: z.string() }));
@@ -16,12 +16,11 @@ const seenDocument = singleDocument('keys-seen', z.object({ version: z.literal(1
  * Calls `schedule` for every recorded dataset if the proving keys have changed.
  * The scheduled job downloads the new keys, so that offers can be prepared offline.
  */
-export async function scheduleNewKeys(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
-  const { network, documents } = participant;
+export async function scheduleNewKeys(openHome: OpenHome, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
+  const { network, documents } = openHome;
   if (network.markets.at(-1)?.ceremony === undefined) return;
   const keys = keysId(network);
   if ((await documents.load(seenDocument))?.keys === keys) return;
-  for (const { version, state, datasetId } of await datasets(participant))
-    if (version === 2 && state === 'ready') await schedule(datasetId);
+  for (const { version, state, datasetId } of await datasets(openHome)) if (version === 2 && state === 'ready') await schedule(datasetId);
   await documents.save(seenDocument, { version: 1, keys });
 }

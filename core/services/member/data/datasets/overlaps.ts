@@ -14,9 +14,9 @@ import { linkedFilesFinder } from './shared-rows.ts';
 export type Overlapping = Readonly<Record<Exclude<Overlap, 'no'>, readonly Hex[]>>;
 
 /** Returns a function that searches among the given datasets. The default is all datasets that have a lineage. */
-export async function overlapFinder(participant: LocalHome, among?: Iterable<Hex>): Promise<(footprint: Footprint) => Overlapping> {
-  const known = await lineages(participant);
-  const linkedTo = await linkedFilesFinder(participant);
+export async function overlapFinder(openHome: LocalHome, among?: Iterable<Hex>): Promise<(footprint: Footprint) => Overlapping> {
+  const known = await lineages(openHome);
+  const linkedTo = await linkedFilesFinder(openHome);
   const ids = [...new Set(among ?? known.keys())];
   // A dataset whose files are unknown could overlap any other.
   const untraced = ids.filter((datasetId) => !known.get(datasetId)?.files.length);

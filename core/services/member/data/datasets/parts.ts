@@ -18,7 +18,7 @@ import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
 import { transferOf, type Watch } from '../../../../sharing/watch.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview } from './datasets.ts';
 import { knownParts, lineageOf } from './lineage.ts';
@@ -42,11 +42,11 @@ export interface PlannedPart {
  * Works out what a part would contain, without creating it. `withOriginal` includes the source's original file, if it has one.
  * @throws AppError `PART_INVALID`, `PART_EMPTY`
  */
-export async function planPart(participant: LocalHome, source: DatasetWork, cut: CutChoice, withOriginal = false): Promise<PlannedPart> {
-  const tables = await participant.tables;
+export async function planPart(openHome: LocalHome, source: DatasetWork, cut: CutChoice, withOriginal = false): Promise<PlannedPart> {
+  const tables = await openHome.tables;
   const table = await tables.document(source.datasetId);
   const plan = await tables.cutPlan(source.datasetId, cut);
-  const { root, files, reading, ...from } = await lineageOf(participant, source.datasetId);
+  const { root, files, reading, ...from } = await lineageOf(openHome, source.datasetId);
   const hasOriginal = withOriginal && table.original !== null;
 
   // A row of a thinned table stands for the readings of its whole interval.
@@ -74,15 +74,15 @@ export async function planPart(participant: LocalHome, source: DatasetWork, cut:
 }
 
 /** Returns the unsealed part that the same cut of the same dataset has made, if it still exists. */
-export async function existingPart(participant: LocalHome, planned: PlannedPart): Promise<DatasetWork | undefined> {
-  return (await sameParts(participant, planned)).find(({ sealed }) => sealed === undefined);
+export async function existingPart(openHome: LocalHome, planned: PlannedPart): Promise<DatasetWork | undefined> {
+  return (await sameParts(openHome, planned)).find(({ sealed }) => sealed === undefined);
 }
 
 /** Returns all parts that the same cut of the same dataset has made. Each sealed share has one of its own. */
-export async function sameParts(participant: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork[]> {
-  const parts = await knownParts(participant);
-  const tables = await participant.tables;
-  return (await datasetOverview(participant)).newestFirst.filter(({ datasetId }) => {
+export async function sameParts(openHome: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork[]> {
+  const parts = await knownParts(openHome);
+  const tables = await openHome.tables;
+  return (await datasetOverview(openHome)).newestFirst.filter(({ datasetId }) => {
     const part = parts.get(datasetId);
     return part?.sourceId === source.datasetId && part.cut === hash && existsSync(tables.ownFolder(datasetId));
   });
@@ -92,53 +92,53 @@ const mutexOf = createKeyedQueue<LocalHome>();
 
 /** Makes the part, unless it exists. Works offline. @throws AppError `PART_INVALID`, `DATASET_NAME_TOO_LONG` */
 export function makePart(
-  participant: LocalHome,
+  openHome: LocalHome,
   planned: PlannedPart,
   { name, forOffer = false }: { readonly name?: string | undefined; readonly forOffer?: boolean },
   watch: Watch = {},
 ): Promise<{ readonly work: DatasetWork; readonly isNew: boolean }> {
-  return mutexOf(participant, async () => {
-    const work = newDataset(participant, planned.source.pseudonymIndex, name ?? defaultPartName(planned.plan));
-    const existing = await existingPart(participant, planned);
+  return mutexOf(openHome, async () => {
+    const work = newDataset(openHome, planned.source.pseudonymIndex, name ?? defaultPartName(planned.plan));
+    const existing = await existingPart(openHome, planned);
     if (existing !== undefined) return { work: existing, isNew: false };
-    await addPart(participant, planned, work, { forOffer, outliers: await countOutliers(participant, planned) }, watch);
+    await addPart(openHome, planned, work, { forOffer, outliers: await countOutliers(openHome, planned) }, watch);
     return { work, isNew: true };
   });
 }
 
 /** Makes a new part for a sealed (end-to-end encrypted) share whose listing does not exist yet. Works offline. */
-export async function makeSealedPart(participant: Participant, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
-  const outliers = await countOutliers(participant, planned);
-  const sealed = { listingSalt: toHex(participant.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
-  const work = { ...newDataset(participant, planned.source.pseudonymIndex, defaultPartName(planned.plan)), sealed };
-  await participant.membership.noteSeals();
-  await addPart(participant, planned, work, { forOffer: true, outliers }, watch);
+export async function makeSealedPart(openHome: OpenHome, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
+  const outliers = await countOutliers(openHome, planned);
+  const sealed = { listingSalt: toHex(openHome.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
+  const work = { ...newDataset(openHome, planned.source.pseudonymIndex, defaultPartName(planned.plan)), sealed };
+  await openHome.membership.noteSeals();
+  await addPart(openHome, planned, work, { forOffer: true, outliers }, watch);
   return work;
 }
 
 async function addPart(
-  participant: LocalHome,
+  openHome: LocalHome,
   { source, cut, footprint, thinned, hash }: PlannedPart,
   work: DatasetWork,
   { forOffer, outliers }: { readonly forOffer: boolean; readonly outliers: ColumnOutliers[] },
   watch: Watch,
 ): Promise<void> {
   const { datasetId } = work;
-  await (await participant.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(participant, watch));
+  await (await openHome.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(openHome, watch));
   const part = { sourceId: source.datasetId, cut: hash, forOffer };
   const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
-  await addDataset(participant, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
+  await addDataset(openHome, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
 }
 
 /**
  * Counts the part's outliers, the values that the import treated as missing.
  * The plan has only an estimate, because counting them reads the table.
  */
-async function countOutliers(participant: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
+async function countOutliers(openHome: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
   const { datasetId } = source;
-  const lineage = await lineageOf(participant, datasetId);
+  const lineage = await lineageOf(openHome, datasetId);
   if (lineage.thinned.length > 0 || outliers.every(({ isExact }) => isExact)) return outliers;
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   // The plan of a thinned part leaves out blank rows at its ends, and those may be outliers.
   const { every: _, ...unthinned } = cut;
   const rows = plan.every === null ? plan : await tables.cutPlan(datasetId, { ...unthinned, round: [] });

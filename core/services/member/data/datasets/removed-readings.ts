@@ -8,7 +8,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { tryParseJson } from '../../../../base/json.ts';
 import type { Sentence } from '../../../../base/sentence.ts';
 import { type ImportOptions, importOptionsSchema } from '../../../../dataset/import/options.ts';
-import { removedWords } from '../../../../dataset/table/removed-readings.ts';
+import { describeRemovedReadings } from '../../../../dataset/table/removed-readings.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { TransferOptions } from '../../../../sharing/service-ports.ts';
@@ -21,38 +21,38 @@ import { lineageOf } from './lineage.ts';
  * Returns one sentence for each column that has lost readings. Parts (datasets cut from another one) are not checked.
  * @throws AppError `DATASET_UNKNOWN`
  */
-export async function removedReadings(participant: LocalHome, datasetId: Hex): Promise<Sentence[]> {
-  if ((await requireDataset(participant, datasetId)).version !== 2) return [];
-  const lineage = await lineageOf(participant, datasetId);
+export async function removedReadings(openHome: LocalHome, datasetId: Hex): Promise<Sentence[]> {
+  if ((await requireDataset(openHome, datasetId)).version !== 2) return [];
+  const lineage = await lineageOf(openHome, datasetId);
   if (lineage.part !== null || !lineage.hasOriginal) return [];
-  const found = await (await participant.tables).removedReadings(datasetId, {
-    answers: answersIn(lineage),
-    presets: await importPresets(participant.documents),
+  const found = await (await openHome.tables).removedReadings(datasetId, {
+    answers: importOptionsIn(lineage),
+    presets: await importPresets(openHome.documents),
     outliers: lineage.outliers ?? [],
     leftOut: lineage.beyond?.columns ?? null,
   });
-  return found.map(removedWords);
+  return found.map(describeRemovedReadings);
 }
 
 /** Recovers the import options that `readingKey` has encoded in a dataset's lineage. */
-function answersIn({ reading }: Lineage): ImportOptions {
+function importOptionsIn({ reading }: Lineage): ImportOptions {
   const entries = tryParseJson(reading ?? undefined);
   return (Array.isArray(entries) && importOptionsSchema.safeParse(Object.fromEntries(entries)).data) || {};
 }
 
 /** Stores that the owner accepts the removed readings as gaps. @throws AppError `DATASET_UNKNOWN` */
-export async function confirmGaps(participant: LocalHome, datasetId: Hex): Promise<void> {
-  if ((await removedReadings(participant, datasetId)).length > 0) await (await participant.tables).confirmGaps(datasetId);
+export async function confirmGaps(openHome: LocalHome, datasetId: Hex): Promise<void> {
+  if ((await removedReadings(openHome, datasetId)).length > 0) await (await openHome.tables).confirmGaps(datasetId);
 }
 
 /**
  * Writes the file from which a dataset was imported to `request.path`.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`
  */
-export async function saveOriginalFile(participant: LocalHome, request: RequestOf<'dataset.save'>, options: TransferOptions) {
+export async function saveOriginalFile(openHome: LocalHome, request: RequestOf<'dataset.save'>, options: TransferOptions) {
   const { path, keepsExisting } = request;
-  const { datasetId } = await requireDataset(participant, request.datasetId as Hex);
-  const tables = await participant.tables;
+  const { datasetId } = await requireDataset(openHome, request.datasetId as Hex);
+  const tables = await openHome.tables;
   const save = (target: string) => tables.saveOwn(datasetId, target, options);
   return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
 }

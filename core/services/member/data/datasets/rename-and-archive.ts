@@ -7,12 +7,12 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { requireDataset } from './datasets.ts';
 import { partsOf } from './lineage.ts';
 
 /** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
-export async function renameDataset(member: Member, datasetId: Hex, typed: string): Promise<void> {
+export async function renameDataset(member: MemberContext, datasetId: Hex, typed: string): Promise<void> {
   const name = typed.trim();
   if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
     throw new AppError('DATASET_NAME_INVALID', {
@@ -27,14 +27,14 @@ export async function renameDataset(member: Member, datasetId: Hex, typed: strin
  * Archives or unarchives a dataset. The parts that were cut from it follow, because lists show them under it.
  * @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN`
  */
-export async function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
-  const ids = [datasetId, ...(await partsOf(member.participant, datasetId))];
+export async function archiveDataset(member: MemberContext, datasetId: Hex, isArchived: boolean): Promise<void> {
+  const ids = [datasetId, ...(await partsOf(member.openHome, datasetId))];
   await editDatasets(member, ids, ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
 }
 
-async function editDatasets({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork) {
+async function editDatasets({ openHome, agenda }: MemberContext, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork) {
   const requireEditable = async (datasetId: Hex) => {
-    const work = await requireDataset(participant, datasetId);
+    const work = await requireDataset(openHome, datasetId);
     // Refuse while the dataset is being published, because that job would overwrite the change with its own copy of the record.
     // A ready dataset has no such step left.
     if (work.state === 'ready' || agenda.view({ kind: 'dataset', id: datasetId })?.state !== 'running') return work;
@@ -46,5 +46,5 @@ async function editDatasets({ participant, agenda }: Member, ids: readonly Hex[]
   };
   for (const id of ids) await requireEditable(id);
   // Each record is read again right before it is saved, because a deletion may have begun meanwhile.
-  for (const id of ids) await participant.documents.save(datasetDocument(id), edit(await requireEditable(id)));
+  for (const id of ids) await openHome.documents.save(datasetDocument(id), edit(await requireEditable(id)));
 }

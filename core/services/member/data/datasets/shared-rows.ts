@@ -22,9 +22,9 @@ const linksDocument = documentFamily('shared-rows-', linksSchema);
 export type FileDataset = DatasetWork & { readonly titles: readonly string[]; readonly file: NonNullable<Lineage['file']> };
 
 /** Lists the datasets whose file is known, newest first. Parts are left out. */
-export async function fileDatasets(participant: LocalHome): Promise<FileDataset[]> {
-  const known = await lineages(participant);
-  return (await datasetOverview(participant)).newestFirst.flatMap((work) => {
+export async function fileDatasets(openHome: LocalHome): Promise<FileDataset[]> {
+  const known = await lineages(openHome);
+  return (await datasetOverview(openHome)).newestFirst.flatMap((work) => {
     const { file, columns = [] } = known.get(work.datasetId) ?? {};
     return file ? [{ ...work, titles: columns.filter((title) => title !== null), file }] : [];
   });
@@ -36,8 +36,8 @@ export function saveSharedRows({ documents }: LocalHome, { file }: FileDataset, 
 }
 
 /** Returns a function that lists the files that have rows in common with a file. */
-export async function linkedFilesFinder(participant: LocalHome): Promise<(file: Hex) => Hex[]> {
-  const links = await participant.records(linksDocument);
+export async function linkedFilesFinder(openHome: LocalHome): Promise<(file: Hex) => Hex[]> {
+  const links = await openHome.records(linksDocument);
   const pairs = links.flatMap(({ file, earlier }) => earlier.flatMap((other) => [[file, other] as const, [other, file] as const]));
   const linked = Map.groupBy(pairs, ([file]) => file);
   return (file) => (linked.get(file) ?? []).map(([, other]) => other);

@@ -27,7 +27,7 @@ import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { TradeTools } from '../../../../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../../../../sharing/watch.ts';
 import { advance } from '../../../../sharing/workflow.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { requireDataset, requireUnsealed } from './datasets.ts';
@@ -43,13 +43,13 @@ interface TableChoice extends ImportChoices {
 const PROOFS_PER_TRANSACTION = 6;
 
 /** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
-export async function importTable(participant: LocalHome, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
-  return (await importWithReport(participant, files, choice, watch)).work;
+export async function importTable(openHome: LocalHome, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
+  return (await importWithReport(openHome, files, choice, watch)).work;
 }
 
 /** Works like {@link importTable}, and also says how the files were read. */
 export async function importWithReport(
-  participant: LocalHome,
+  openHome: LocalHome,
   files: Inputs,
   choice: TableChoice,
   watch: Watch,
@@ -57,10 +57,10 @@ export async function importWithReport(
   const [first] = [files].flat() as [string | InputFile];
   const fileName = typeof first === 'string' ? basename(first) : first.name;
   const { name = fileName.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(), pseudonymIndex, ...choices } = choice;
-  const work = newDataset(participant, pseudonymIndex, name);
+  const work = newDataset(openHome, pseudonymIndex, name);
   const { datasetId } = work;
-  const { report, ...table } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
-  await addDataset(participant, work, { ...lineageOfTable(datasetId, table), ...report.source });
+  const { report, ...table } = await (await openHome.tables).importTable(files, datasetId, choices, transferOf(openHome, watch));
+  await addDataset(openHome, work, { ...lineageOfTable(datasetId, table), ...report.source });
   return { work, report };
 }
 
@@ -94,10 +94,10 @@ export function newDataset(
 }
 
 /** Adds a dataset whose table is in its temporary folder. After a crash, the dataset exists exactly if its document was saved. */
-export async function addDataset(participant: LocalHome, work: DatasetWork, lineage: Lineage): Promise<void> {
-  await saveLineage(participant, lineage);
-  await participant.documents.save(datasetDocument(work.datasetId), work);
-  await (await participant.tables).finishImport(work.datasetId);
+export async function addDataset(openHome: LocalHome, work: DatasetWork, lineage: Lineage): Promise<void> {
+  await saveLineage(openHome, lineage);
+  await openHome.documents.save(datasetDocument(work.datasetId), work);
+  await (await openHome.tables).finishImport(work.datasetId);
 }
 
 /** Links a version 1 dataset to its version 2 copy. */
@@ -107,38 +107,38 @@ export const renewedDocument = documentFamily('renewed-', z.strictObject({ versi
  * Returns a dataset in version 2 format. For a version 1 dataset, the first call makes a copy by importing the original file again.
  * Earlier trades keep using the version 1 dataset.
  */
-export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
-  const work = await requireDataset(participant, datasetId);
+export async function tableOfDataset(openHome: OpenHome, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
+  const work = await requireDataset(openHome, datasetId);
   if (work.version === 2) return work;
 
-  const { documents } = participant;
+  const { documents } = openHome;
   const document = renewedDocument(datasetId);
   const copyId = (await documents.load(document))?.datasetId;
   // A discarded copy is made again. A deleted one stays deleted, and `requireDataset` says so.
   const isKnown = copyId && ((await hasDocument(documents, datasetDocument(copyId))) || (await loadDeletion(documents, copyId)));
-  if (isKnown) return requireDataset(participant, copyId);
+  if (isKnown) return requireDataset(openHome, copyId);
 
-  const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
+  const file = (await (await openHome.version1)?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
   const { name, pseudonymIndex } = work;
-  const source = { ...(await storedFile((await participant.tables).ownFiles(datasetId), 'original')), name: 'original' };
-  const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
+  const source = { ...(await storedFile((await openHome.tables).ownFiles(datasetId), 'original')), name: 'original' };
+  const made = await importTable(openHome, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
   await documents.save(document, { version: 1, datasetId: made.datasetId });
   return made;
 }
 
 /** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
-export async function advanceTable(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
-  const { clock, random, tools } = participant;
-  const files = await participant.tables;
-  const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(participant, watch) });
-  return advance(machine, await requireDataset(participant, datasetId), supervision(watch));
+export async function advanceTable(openHome: OpenHome, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
+  const { clock, random, tools } = openHome;
+  const files = await openHome.tables;
+  const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(openHome, watch) });
+  return advance(machine, await requireDataset(openHome, datasetId), supervision(watch));
 }
 
 /** Returns the dataset if it is ready to be offered. @throws AppError `DATASET_NOT_READY` */
-export async function requireReadyDataset(participant: LocalHome, datasetId: Hex): Promise<ReadyDataset> {
-  const work = await requireDataset(participant, datasetId);
+export async function requireReadyDataset(openHome: LocalHome, datasetId: Hex): Promise<ReadyDataset> {
+  const work = await requireDataset(openHome, datasetId);
   if (work.state === 'ready' && work.version === 2) return work;
   throw new AppError('DATASET_NOT_READY', {
     what: say`The dataset "${work.name}" is not fully recorded yet.`,
@@ -154,20 +154,20 @@ export async function requireReadyDataset(participant: LocalHome, datasetId: Hex
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveReadings(
-  participant: TradingHome,
+  openHome: TradingHome,
   datasetId: Hex,
   watch: Watch = {},
   positions?: readonly number[],
   market?: Hex,
 ): Promise<void> {
-  const tools = tradeTools(participant, watch, market);
+  const tools = tradeTools(openHome, watch, market);
   const key = provingKeyOf(tools, 'readings');
-  const dataset = await requireReadyDataset(participant, datasetId);
+  const dataset = await requireReadyDataset(openHome, datasetId);
   // Proofs reveal the approximate number of rows.
   // So a sealed (end-to-end encrypted) dataset is never proved as a whole, but only in the columns that its listing promises.
   if (positions === undefined) requireUnsealed(dataset);
-  const tables = await participant.tables;
-  const commitment = await tables.commitment(dataset, transferOf(participant, watch));
+  const tables = await openHome.tables;
+  const commitment = await tables.commitment(dataset, transferOf(openHome, watch));
   const hash = await loadPoseidon();
 
   let offline: AppError | undefined;
@@ -203,7 +203,7 @@ export async function proveReadings(
       for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
         const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
         const range = { datasetId, position, proofs, from, until };
-        const proved = await proveSegments({ tables, prover: participant.prover, key }, range, watch.signal, countProof);
+        const proved = await proveSegments({ tables, prover: openHome.prover, key }, range, watch.signal, countProof);
         await sending;
         sending = unlessOffline(() => sendReadings(tools, dataset, column, range, proved), undefined);
         sending.catch(() => undefined); // the error is thrown where `sending` is awaited
@@ -243,8 +243,8 @@ function sendReadings(
   { position, proofs, from, until }: Segments,
   proved: readonly ProvedStatement[],
 ): Promise<void> {
-  const { documents, outbox, keysOf, transfer, place } = tools;
-  const step = `readings-${place.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`;
+  const { documents, outbox, keysOf, transfer, deployment } = tools;
+  const step = `readings-${deployment.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`;
   return sendOnce(documents, step, transfer.signal, async (shared) => {
     if ((await acceptedSegments(tools, dataset, column, async () => proofs)) >= until) return;
     const shown = proved.map(({ publicSignals, proof }) => {

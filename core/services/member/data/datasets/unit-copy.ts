@@ -21,13 +21,13 @@ import { addDataset, newDataset } from './tables.ts';
  * @throws AppError `OFFER_NOT_MET`
  */
 export async function copyWithUnits(
-  participant: LocalHome,
+  openHome: LocalHome,
   source: DatasetWork,
   known: readonly KnownColumn[],
   requirement: Requirement,
   chosen?: readonly number[],
 ): Promise<DatasetWork> {
-  const { documents, folders } = participant;
+  const { documents, folders } = openHome;
   const columns = withAskedUnits(requirement, known, chosen);
   if (columns === null)
     throw new AppError('OFFER_NOT_MET', {
@@ -38,12 +38,12 @@ export async function copyWithUnits(
 
   const added = new Set(columns.filter(({ unit }, position) => unit !== known[position]?.unit).map(({ unit }) => unitForPeople(unit)));
   const name = `${source.name} (${[...added].join(', ')})`.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed();
-  const work = { ...newDataset(participant, source.pseudonymIndex, name), keywords: source.keywords };
+  const work = { ...newDataset(openHome, source.pseudonymIndex, name), keywords: source.keywords };
   const { datasetId } = work;
   await copyTable(folders.ownFiles(source.datasetId), folders.importedFiles(datasetId), columns);
   // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
-  const terms = await termsOfDataset(participant, source.datasetId);
+  const terms = await termsOfDataset(openHome, source.datasetId);
   if (terms !== null) await documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
-  await addDataset(participant, work, { ...(await lineageOf(participant, source.datasetId)), datasetId, part: null });
+  await addDataset(openHome, work, { ...(await lineageOf(openHome, source.datasetId)), datasetId, part: null });
   return work;
 }

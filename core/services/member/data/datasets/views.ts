@@ -6,26 +6,26 @@
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../../base/bytes.ts';
 import { zoneOf } from '../../../../dataset/table/exported.ts';
-import { misreadWords } from '../../../../dataset/units/misread.ts';
+import { describeMisreadUnit } from '../../../../dataset/units/misread.ts';
 import type { DatasetView } from '../../../../operations/datasets.ts';
 import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tableColumnView } from '../../../data/column-view.ts';
-import { blockingErrorOf, isQueued, type Member } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext } from '../../work/member.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 
 /** @throws AppError `DATASET_UNKNOWN` */
-export async function describeDatasetById(member: Member, datasetId: Hex): Promise<DatasetView> {
-  const work = await requireDataset(member.participant, datasetId);
-  const sales = await member.participant.records(saleDocument);
+export async function describeDatasetById(member: MemberContext, datasetId: Hex): Promise<DatasetView> {
+  const work = await requireDataset(member.openHome, datasetId);
+  const sales = await member.openHome.records(saleDocument);
   return datasetView(member, work, sales.filter((sale) => sale.datasetId === datasetId).length);
 }
 
-export async function datasetView(member: Member, work: DatasetWork, offerCount: number): Promise<DatasetView> {
+export async function datasetView(member: MemberContext, work: DatasetWork, offerCount: number): Promise<DatasetView> {
   const { datasetId } = work;
   const job = member.agenda.view({ kind: 'dataset', id: datasetId });
-  const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
+  const older = work.version === 2 ? undefined : await (await member.openHome.version1)?.views.dataset(datasetId);
   const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
@@ -44,7 +44,7 @@ export async function datasetView(member: Member, work: DatasetWork, offerCount:
     publishing: job !== undefined && job.state !== 'paused',
     obstacle: file === undefined ? filesMissing : jobError(),
     ...(work.state !== 'ready' && isQueued(member, { kind: 'dataset', id: datasetId }) && { isQueued: true }),
-    removable: await isRemovable(member.participant, work),
+    removable: await isRemovable(member.openHome, work),
     archived: work.archived === true,
     owner: work.owner,
     createdAtMs: work.createdAtMs,
@@ -56,12 +56,12 @@ export async function datasetView(member: Member, work: DatasetWork, offerCount:
   };
 }
 
-async function partView(member: Member, datasetId: Hex): Promise<DatasetView['part']> {
-  const { participant } = member;
-  const part = (await knownParts(participant)).get(datasetId);
+async function partView(member: MemberContext, datasetId: Hex): Promise<DatasetView['part']> {
+  const { openHome } = member;
+  const part = (await knownParts(openHome)).get(datasetId);
   if (part === undefined) return null;
   const { sourceId, forOffer } = part;
-  const source = await participant.documents.load(datasetDocument(sourceId));
+  const source = await openHome.documents.load(datasetDocument(sourceId));
   const depth = source === undefined ? 0 : 1 + ((await partView(member, sourceId))?.depth ?? 0);
   return { sourceId, sourceName: source?.name ?? null, depth, forOffer };
 }
@@ -80,8 +80,8 @@ const noFile: FileFacts = {
   misreadUnits: [],
 };
 
-async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<FileFacts | undefined> {
-  const tables = await participant.tables;
+async function fileOfTable({ openHome }: MemberContext, datasetId: Hex): Promise<FileFacts | undefined> {
+  const tables = await openHome.tables;
   if (!existsSync(tables.ownFolder(datasetId))) return undefined;
   const { columns, rows, original } = await tables.document(datasetId);
   return {
@@ -92,7 +92,7 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
     fileSha256: original?.sha256 ?? noFile.fileSha256,
     rows,
     columns: columns.map(tableColumnView),
-    misreadUnits: (await tables.misreadUnits(datasetId)).map(misreadWords),
+    misreadUnits: (await tables.misreadUnits(datasetId)).map(describeMisreadUnit),
   };
 }
 

@@ -5,7 +5,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { ExplorerChild } from '../../../../adapters/sources/explorer-child.ts';
-import { certificateViewOf } from '../../../../adapters/sources/machine-errors.ts';
+import { describeServerCertificate } from '../../../../adapters/sources/machine-errors.ts';
 import type { KeyPair } from '../../../../adapters/sources/source-kind.ts';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
@@ -36,7 +36,7 @@ export function ownCertificate(documents: Documents): (child?: ExplorerChild) =>
 }
 
 export function ownCertificateView({ certificate }: KeyPair) {
-  return { ...certificateViewOf(certificate), pem: certificate };
+  return { ...describeServerCertificate(certificate), pem: certificate };
 }
 
 /** Writes the certificate without its key. Most servers want DER, so only a name that ends in `.pem` gives PEM. */

@@ -20,18 +20,18 @@ import type { machineOperations } from '../../../../operations/machines.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { SourceView, sourceOperations } from '../../../../operations/sources.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { type SourceReport, sourceHealth } from '../../work/health/rules.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import { Connections } from './connections.ts';
 import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
 import { healthFactsOf, sourceView } from './source-views.ts';
-import { placeOf, requireSource, type StoredSource, saveSources, soldOf, storedSources } from './stored-sources.ts';
+import { journalLocation, requireSource, type StoredSource, saveSources, soldOf, storedSources } from './stored-sources.ts';
 
 const WATCH_MS = 5000;
 /** How long a source's health report is cached, so that all its feeds can share one report. */
@@ -50,9 +50,9 @@ interface Running {
   readonly notifiedMs: Map<string, number>;
 }
 
-interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
-  readonly participant: Pick<Participant, 'home' | 'documents' | 'clock'>;
-  readonly host: Pick<Member['host'], 'log' | 'notify' | 'keptSources'>;
+interface SourcePorts extends Pick<MemberContext, 'scheduler' | 'changed' | 'health'> {
+  readonly openHome: Pick<OpenHome, 'home' | 'documents' | 'clock'>;
+  readonly host: Pick<MemberContext['host'], 'log' | 'notify' | 'keptSources'>;
 }
 
 type OperationNames = keyof typeof sourceOperations | keyof typeof machineOperations;
@@ -74,7 +74,7 @@ export class Sources implements Feature<OperationNames> {
   constructor(member: SourcePorts) {
     this.#member = member;
     this.#watching = member.scheduler.add({ name: 'sources', run: () => this.#mutex(() => this.#watch()) });
-    this.#connections = new Connections(member.participant.documents, () => this.#runAll());
+    this.#connections = new Connections(member.openHome.documents, () => this.#runAll());
     this.handlers = { ...this.#handlers, ...this.#connections.handlers };
     member.health.watch(async () => (await storedSources(this.#documents)).map((source) => this.#healthSubject(source)));
   }
@@ -174,15 +174,15 @@ export class Sources implements Feature<OperationNames> {
   }
 
   get #documents() {
-    return this.#member.participant.documents;
+    return this.#member.openHome.documents;
   }
 
   get #nowMs(): number {
-    return this.#member.participant.clock.nowMs();
+    return this.#member.openHome.clock.nowMs();
   }
 
   #journal(source: StoredSource): Journal {
-    const journal = this.#journals.get(source.id) ?? new Journal(placeOf(this.#member.participant.home, source));
+    const journal = this.#journals.get(source.id) ?? new Journal(journalLocation(this.#member.openHome.home, source));
     this.#journals.set(source.id, journal);
     journal.resets = new Map(source.resets?.map(({ series, epoch }) => [series, epoch]));
     return journal;
@@ -288,7 +288,7 @@ export class Sources implements Feature<OperationNames> {
     this.#journals.delete(source.id);
     // Delete the journal before the source's record.
     // After a crash between the two steps, the source is still listed and can be removed again.
-    const { folder } = placeOf(this.#member.participant.home, source);
+    const { folder } = journalLocation(this.#member.openHome.home, source);
     forgetSummaries(folder);
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
     const others = (await storedSources(this.#documents)).filter(({ id }) => id !== source.id);
@@ -310,7 +310,7 @@ export class Sources implements Feature<OperationNames> {
     const series = { isMachine: machine !== undefined, isOlder: !source.revision, sold: soldOf(source), resets, continued, answers };
     const order: SourceOrder = {
       kind,
-      place: placeOf(this.#member.participant.home, source),
+      location: journalLocation(this.#member.openHome.home, source),
       retention: { keepDays, keepBytes, neededFrom: uses.length === 0 ? null : Math.min(...uses.map(({ cursor }) => cursor)) },
       series,
       settings: { address, tls, tokenHash, preset, machine, presets, rules: source.rules },

@@ -6,7 +6,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { JournalPlace } from '../../../../adapters/journal/segment.ts';
+import type { JournalLocation } from '../../../../adapters/journal/segment.ts';
 import { sourceKindNames } from '../../../../adapters/sources/kinds.ts';
 import { pin } from '../../../../adapters/sources/pins.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -116,6 +116,6 @@ export async function requireSource(documents: Documents, name: string): Promise
 export const soldOf = ({ uses }: StoredSource) => uses.flatMap(({ sold = [] }) => sold);
 
 /** Returns the folder and the encryption key of a source's journal. */
-export function placeOf(home: string, { id, key }: StoredSource): JournalPlace {
+export function journalLocation(home: string, { id, key }: StoredSource): JournalLocation {
   return { folder: join(home, 'journals', id), key: key as Hex };
 }

@@ -16,7 +16,7 @@ import { requireFleet, requireMachine, subscriptionsOf } from '../../buying/flee
 import { machineViewer } from '../../buying/fleets/viewer.ts';
 import { requireNotDeleted } from '../../buying/received/deletion.ts';
 import { requireOutsideTables } from '../../buying/subscriptions/export-deliveries.ts';
-import type { Viewed } from '../../buying/subscriptions/findings.ts';
+import type { SubscriptionWithSnapshot } from '../../buying/subscriptions/findings.ts';
 import type { Subscription } from '../../buying/subscriptions/subscription.ts';
 import type { Subscriptions } from '../../buying/subscriptions/subscriptions.ts';
 import {
@@ -31,7 +31,7 @@ import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
 import { feedPeriod, feedPeriods, feedViewer } from '../../selling/feeds/viewer.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type Member, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';
@@ -44,9 +44,9 @@ interface Features {
 
 const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
 
-export function openViewer(member: Member, features: Features): Feature<'viewer.'> {
-  const { participant } = member;
-  const orOffline = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true });
+export function openViewer(member: MemberContext, features: Features): Feature<'viewer.'> {
+  const { openHome } = member;
+  const orOffline = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true });
   const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
   /** Prefers the cached snapshot, because zooming must not wait for a chain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
@@ -60,22 +60,22 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
     if (subject.kind !== 'fleet') {
       const subscription = subscriptions.find(id);
       const viewed = { subscription, snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)) };
-      return cachedViewer(participant, subscription, [viewed], () => subscriptionViewer(participant, viewed));
+      return cachedViewer(openHome, subscription, [viewed], () => subscriptionViewer(openHome, viewed));
     }
 
     const fleet = requireFleet(subscriptions, id);
-    if (subject.machine === undefined) return machineViewer(participant, fleet, []);
+    if (subject.machine === undefined) return machineViewer(openHome, fleet, []);
     const machine = requireMachine(fleet, subject.machine);
     const withSnapshot = async (subscription: Subscription) => ({
       subscription,
       snapshot: isFresh ? (await settledSnapshot(subscription, { waits: false })).snapshot : await lastSnapshot(subscription),
     });
     const viewed = await Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
-    return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
+    return cachedViewer(openHome, machine, viewed, () => machineViewer(openHome, fleet, viewed));
   }
 
   /** Returns the subject's subscriptions with their snapshots. Only a subscription or a fleet's machine has any. */
-  async function viewedOf(subject: ViewerSubject): Promise<Viewed[]> {
+  async function subscriptionsOfSubject(subject: ViewerSubject): Promise<SubscriptionWithSnapshot[]> {
     const withSnapshot = async (subscription: Subscription) => ({ subscription, snapshot: await lastSnapshot(subscription) });
     if (subject.kind === 'subscription') return [await withSnapshot((await features.subscriptions()).find(subject.id))];
     if (subject.kind !== 'fleet' || subject.machine === undefined) return [];
@@ -90,9 +90,9 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
       orOffline(async () => {
         const { subject } = request;
         const options = { signal: caller.signal, onProgress: progressOf('copy', caller.onProgress) };
-        await participant.prepareFolders();
+        await openHome.prepareFolders();
         if (subject.kind === 'dataset' || subject.kind === 'purchase')
-          return participant.world.viewTable(await folderOf(participant, subject), method, request, options);
+          return openHome.world.viewTable(await folderOf(openHome, subject), method, request, options);
         const viewer = await viewerOf(subject, method === 'describe');
         return viewer[method](request as never, { ...options, patienceMs: patienceOf(caller) });
       }) as Promise<ResponseOf<`viewer.${Method}`>>;
@@ -101,7 +101,7 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
   async function prepare(signal: AbortSignal): Promise<number> {
     for (const subscription of (await features.subscriptions()).all) {
       const snapshot = await orOffline(() => lastSnapshot(subscription));
-      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(participant, { subscription, snapshot }).prepare(signal);
+      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(openHome, { subscription, snapshot }).prepare(signal);
     }
     return PREPARE_MS.every;
   }
@@ -119,7 +119,7 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
         orOffline(async () => {
           const range = rangeOf(asked);
           if (subject.kind === 'feed') return feedPeriods(...(await features.feeds()).find(subject.id), range, patienceOf(caller));
-          const viewed = await viewedOf(subject);
+          const viewed = await subscriptionsOfSubject(subject);
           const [own] = subject.kind === 'subscription' ? viewed : [];
           const items = own === undefined ? [] : subscriptionPeriods(own.subscription, own.snapshot, range);
           return { items, isComplete: true, findings: findingsWithin(viewed, range) };
@@ -140,10 +140,10 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
  * Returns the folder with the table of a dataset or a purchase.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED`
  */
-async function folderOf(participant: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
-  if (kind === 'dataset') return participant.folders.ownFiles((await requireDataset(participant, id as Hex)).datasetId);
-  if (hasReceived(participant, id)) return participant.folders.receivedFiles(id);
-  await requireNotDeleted(participant, id);
+async function folderOf(openHome: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
+  if (kind === 'dataset') return openHome.folders.ownFiles((await requireDataset(openHome, id as Hex)).datasetId);
+  if (hasReceived(openHome, id)) return openHome.folders.receivedFiles(id);
+  await requireNotDeleted(openHome, id);
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'This computer has received no data for this offer.',
     consequence: 'Nothing was read.',

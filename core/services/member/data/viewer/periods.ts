@@ -17,11 +17,11 @@ export function listedSeries(promise: PeriodPromise): Series[] {
   const { columns, sampling, cadence } = promise;
   const { between } = promiseOf(promise);
   const values = columns.flatMap(({ kind, title, unit }) => (kind === 'time' ? [] : { kind, title, unit }));
-  return values.map((column, place) => ({
+  return values.map((column, index) => ({
     ...column,
-    id: String(place + 1),
+    id: String(index + 1),
     promised: promisedRange(between, column.title),
-    promisedInterval: sampling?.intervalsMs[place],
+    promisedInterval: sampling?.intervalsMs[index],
     rowInterval: cadence.every?.ms,
   }));
 }
@@ -42,7 +42,7 @@ export function timeOfPeriod(cadence: Cadence, period: number): Range {
 export function periodsWithin(cadence: Cadence, first: number, last: number, { from, to }: Range): number[] {
   const newest = Math.min(last, periodAt(cadence, Math.ceil(to) - 1));
   const oldest = Math.max(first, periodAt(cadence, from), newest - PERIODS_MAX);
-  return Array.from({ length: from < to ? newest - oldest + 1 : 0 }, (_, place) => oldest + place);
+  return Array.from({ length: from < to ? newest - oldest + 1 : 0 }, (_, index) => oldest + index);
 }
 
 /** If there are too many periods to show singly, joins neighbours with the same state. `periods` must be ascending. */

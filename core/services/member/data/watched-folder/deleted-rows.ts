@@ -19,13 +19,13 @@ import type { FileDataset } from '../datasets/shared-rows.ts';
  * @throws AppError `IMPORT_WAS_DELETED`
  */
 export async function requireNoDeletedRows(
-  participant: LocalHome,
+  openHome: LocalHome,
   { path, names }: { readonly path: string; readonly names: ReadonlySet<string> },
   datasets: readonly FileDataset[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const known = await lineages(participant);
-  const deleted = (await allDeletions(participant)).flatMap((deletion) => {
+  const known = await lineages(openHome);
+  const deleted = (await allDeletions(openHome)).flatMap((deletion) => {
     const { file, part } = known.get(deletion.datasetId) ?? {};
     return file && part === null && names.has(file.name) ? { ...deletion, file } : [];
   });

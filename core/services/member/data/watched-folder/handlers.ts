@@ -10,7 +10,7 @@ import type { WatchedFolderView } from '../../../../operations/datasets.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
 import { exposureWarning } from '../../selling/shares/exposure.ts';
-import type { Handlers, Member, MemberEvents } from '../../work/member.ts';
+import type { Handlers, MemberContext, MemberEvents } from '../../work/member.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 
@@ -25,17 +25,17 @@ export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
 }
 
 /** Loads the user's choice of a folder. Nothing is imported before `begin`. */
-export async function openWatched(member: Member, onFault: (error: unknown) => void): Promise<WatchedFiles> {
-  const { participant, agenda, host } = member;
-  const { home } = participant;
+export async function openWatched(member: MemberContext, onFault: (error: unknown) => void): Promise<WatchedFiles> {
+  const { openHome, agenda, host } = member;
+  const { home } = openHome;
   const states = new Map<string, string>();
   const watched = await WatchedFolder.open({
-    participant,
+    openHome,
     publish: async (id) => {
-      if (!tradesByVersion2(participant)) return;
+      if (!tradesByVersion2(openHome)) return;
       await agenda.add({ kind: 'dataset', id });
       // If publishing would expose the data in a way that needs the owner's consent, the job stops and waits. Notify the owner of that.
-      const body = await exposureWarning(member, false, [await lineageOf(participant, id)]);
+      const body = await exposureWarning(member, false, [await lineageOf(openHome, id)]);
       if (body !== null)
         host.notify('notice', {
           about: { kind: 'dataset', id, side: 'owner' },

@@ -16,7 +16,7 @@ import { createQueue } from '../../../../base/task-queue.ts';
 import { isNamedAsData } from '../../../../dataset/import/formats/file-names.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import { requireNoBacklog } from '../datasets/restore-backlog.ts';
 import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
@@ -57,7 +57,7 @@ type Stored = z.infer<typeof storedSchema>;
 export const POLL_MS = 5000;
 
 export interface WatchPorts {
-  readonly participant: Participant;
+  readonly openHome: OpenHome;
   /** Starts publishing an imported dataset. */
   publish(datasetId: Hex): Promise<void>;
   onChange(file: WatchedFile): void;
@@ -121,7 +121,7 @@ export class WatchedFolder {
    * If that is unreadable, the damage is reported and no folder is watched, so that the member can still trade.
    */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    return new WatchedFolder(ports, (await ports.participant.record(watchDocument)) ?? unwatched);
+    return new WatchedFolder(ports, (await ports.openHome.record(watchDocument)) ?? unwatched);
   }
 
   /** Null while no folder is watched. */
@@ -163,7 +163,7 @@ export class WatchedFolder {
   async note(path: string, datasetId: Hex): Promise<void> {
     if (dirname(path) !== this.#stored.folder) return;
     const name = basename(path);
-    const repeats = await adoptWatched(this.#ports.participant, this.#folderFile(dirname(path), name), datasetId);
+    const repeats = await adoptWatched(this.#ports.openHome, this.#folderFile(dirname(path), name), datasetId);
     await this.#saveKnown({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
   }
 
@@ -185,7 +185,7 @@ export class WatchedFolder {
       const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
       if (folder === null || signal.aborted) return;
       try {
-        await requireNoBacklog(this.#ports.participant.documents);
+        await requireNoBacklog(this.#ports.openHome.documents);
         await this.#resume(folder);
         if (!this.#stored.knowsLinks) await this.#skipIgnored(folder);
         const ready = this.#filesReady(await this.#filesChanged(folder, signal));
@@ -213,9 +213,9 @@ export class WatchedFolder {
   async #resume(folder: string): Promise<void> {
     const { begun } = this.#stored;
     if (begun === null) return;
-    const { participant, publish } = this.#ports;
+    const { openHome, publish } = this.#ports;
     try {
-      const datasetId = await resumeWatched(participant, this.#folderFile(folder, begun.name), begun.atMs, publish);
+      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, publish);
       if (datasetId !== undefined) await this.#saveKnown({ name: begun.name, datasetId });
     } finally {
       await this.#save((stored) => ({ ...stored, begun: null }));
@@ -240,7 +240,7 @@ export class WatchedFolder {
         continue;
       }
 
-      datasets ??= await fileDatasets(this.#ports.participant);
+      datasets ??= await fileDatasets(this.#ports.openHome);
       const imported = datasets.find(({ datasetId, file }) => datasetId === known.datasetId && file.name === name)?.file.sha256;
       const now = await hashOfContent(join(folder, name), signal);
       const isUnchanged = (known.stamp ?? stamp) === stamp;
@@ -259,7 +259,7 @@ export class WatchedFolder {
     const names = new Set(changed.map(({ name }) => name));
     for (const name of this.#pending.keys()) if (!names.has(name) && this.#pending.delete(name)) this.#ports.onGone(name);
 
-    const nowMs = this.#ports.participant.clock.nowMs();
+    const nowMs = this.#ports.openHome.clock.nowMs();
     const ready: Pending[] = [];
     for (const { name, bytes, modifiedMs, stamp } of changed) {
       const before = this.#pending.get(name);
@@ -276,9 +276,9 @@ export class WatchedFolder {
   }
 
   async #importFile(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
-    const { participant, publish } = this.#ports;
+    const { openHome, publish } = this.#ports;
     const { name } = file;
-    const triedWith = JSON.stringify(await importPresets(participant.documents));
+    const triedWith = JSON.stringify(await importPresets(openHome.documents));
     if (file.triedWith === triedWith || !this.#pending.has(name)) return;
 
     const controller = new AbortController();
@@ -289,12 +289,12 @@ export class WatchedFolder {
       if (known?.sha256 !== undefined && known.sha256 === (await hashOfContent(join(folder, name), signal)))
         return await this.#saveKnown({ ...known, stamp: file.stamp });
 
-      await this.#save((stored) => ({ ...stored, begun: { name, atMs: participant.clock.nowMs() } }));
+      await this.#save((stored) => ({ ...stored, begun: { name, atMs: openHome.clock.nowMs() } }));
       const importing: Pending = { ...file, state: 'importing', error: null };
       this.#setPending(importing);
       const onProgress = (done: number, total: number) =>
         this.#setPending({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
-      const datasetId = await importWatched(participant, this.#folderFile(folder, name), publish, { signal, onProgress });
+      const datasetId = await importWatched(openHome, this.#folderFile(folder, name), publish, { signal, onProgress });
       await this.#saveKnown({ name, datasetId });
     } catch (error) {
       // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
@@ -337,7 +337,7 @@ export class WatchedFolder {
   #save(change: (stored: Stored) => Stored): Promise<void> {
     return this.#saving(async () => {
       const next = change(this.#stored);
-      await this.#ports.participant.documents.save(watchDocument, next);
+      await this.#ports.openHome.documents.save(watchDocument, next);
       this.#stored = next;
     });
   }

@@ -47,20 +47,20 @@ export interface FolderFile {
  * @throws AppError with one of {@link waitingCodes}, or `DATASET_*`
  */
 export async function importWatched(
-  participant: TradingHome,
+  openHome: TradingHome,
   file: FolderFile,
   publish: Publish,
   { signal, onProgress }: TransferOptions,
 ): Promise<Hex> {
   const { path } = file;
-  const { sha256, contained } = await containedIn(file, await fileDatasets(participant), signal);
+  const { sha256, contained } = await containedIn(file, await fileDatasets(openHome), signal);
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
   if (same !== undefined) return same.datasetId;
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
-  await requireNoDeletedRows(participant, file, await fileDatasets(participant), signal);
+  await requireNoDeletedRows(openHome, file, await fileDatasets(openHome), signal);
 
-  const header = await (await participant.tables).header(path, {});
-  const preset = presetFor(await importPresets(participant.documents), header);
+  const header = await (await openHome.tables).header(path, {});
+  const preset = presetFor(await importPresets(openHome.documents), header);
   if (preset === undefined)
     throw new AppError('PRESET_MISSING', {
       what: say`There is no preset for the columns of ${basename(path)}.`,
@@ -73,23 +73,23 @@ export async function importWatched(
     pseudonymIndex: 0,
     answers: { ...preset.answers, defaultsToUtc: false },
     accepted: acceptedBy(preset),
-    like: await earlierNotation(participant, header),
+    like: await earlierNotation(openHome, header),
     units: new Map(Object.entries(preset.units)),
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };
   const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
-  const { datasetId } = await importTable(participant, path, choice, watch);
+  const { datasetId } = await importTable(openHome, path, choice, watch);
 
   // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
-  if ((await (await participant.tables).document(datasetId)).original?.sha256 !== sha256) {
-    await removeDataset(participant, datasetId);
+  if ((await (await openHome.tables).document(datasetId)).original?.sha256 !== sha256) {
+    await removeDataset(openHome, datasetId);
     throw new AppError('DATASET_FILE_CHANGED', {
       what: 'The file changed while it was being imported.',
       consequence: 'Nothing was imported.',
       remedy: 'The import starts again when the file has stopped changing.',
     });
   }
-  await checkAndPublish(participant, file, datasetId, publish);
+  await checkAndPublish(openHome, file, datasetId, publish);
   return datasetId;
 }
 
@@ -97,52 +97,47 @@ export async function importWatched(
  * Returns how the newest files with this header wrote dates and numbers.
  * Manual imports count too, so the owner can approve a new format by importing one file by hand.
  */
-async function earlierNotation(participant: LocalHome, header: readonly string[]): Promise<Notation> {
-  const tables = await participant.tables;
-  const newest = (await fileDatasets(participant)).slice(0, COMPARED_MAX);
+async function earlierNotation(openHome: LocalHome, header: readonly string[]): Promise<Notation> {
+  const tables = await openHome.tables;
+  const newest = (await fileDatasets(openHome)).slice(0, COMPARED_MAX);
   return firstOf(await Promise.all(newest.map(({ datasetId }) => tables.notation(datasetId, header))));
 }
 
 /** Finishes an import that began at `sinceMs` and was interrupted. Does nothing unless the import produced a dataset. */
-export async function resumeWatched(
-  participant: TradingHome,
-  file: FolderFile,
-  sinceMs: number,
-  publish: Publish,
-): Promise<Hex | undefined> {
-  const made = newestWithSameName(file, await fileDatasets(participant));
+export async function resumeWatched(openHome: TradingHome, file: FolderFile, sinceMs: number, publish: Publish): Promise<Hex | undefined> {
+  const made = newestWithSameName(file, await fileDatasets(openHome));
   if (made === undefined || made.createdAtMs < sinceMs) return undefined;
-  if (made.state === 'imported') await checkAndPublish(participant, file, made.datasetId, publish);
+  if (made.state === 'imported') await checkAndPublish(openHome, file, made.datasetId, publish);
   return made.datasetId;
 }
 
 /** Treats a dataset that the owner imported by hand as one of the folder. Returns the name of the dataset whose rows it repeats, if any. */
-export async function adoptWatched(participant: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
-  const { made, others } = await splitDatasets(participant, datasetId);
-  await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
-  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(participant, made, newestWithSameName(file, others)));
+export async function adoptWatched(openHome: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
+  const { made, others } = await splitDatasets(openHome, datasetId);
+  await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
+  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(openHome, made, newestWithSameName(file, others)));
   if (earlier === undefined) return undefined;
-  const related = (await overlapFinder(participant))(await lineageOf(participant, earlier.datasetId)).yes;
+  const related = (await overlapFinder(openHome))(await lineageOf(openHome, earlier.datasetId)).yes;
   const shared = [earlier];
   for (const other of others)
-    if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(participant, made, other))) shared.push(other);
-  await saveSharedRows(participant, made, shared);
+    if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(openHome, made, other))) shared.push(other);
+  await saveSharedRows(openHome, made, shared);
   return earlier.name;
 }
 
-async function checkAndPublish(participant: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish) {
-  const { made, others } = await splitDatasets(participant, datasetId);
-  const earlier = await repeatedBy(participant, made, newestWithSameName(file, others));
+async function checkAndPublish(openHome: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish) {
+  const { made, others } = await splitDatasets(openHome, datasetId);
+  const earlier = await repeatedBy(openHome, made, newestWithSameName(file, others));
   if (earlier !== undefined) {
-    await removeDataset(participant, datasetId);
+    await removeDataset(openHome, datasetId);
     throw repeatedRowsError(earlier);
   }
-  await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
+  await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
   await publish(datasetId);
 }
 
-async function splitDatasets(participant: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
-  const all = await fileDatasets(participant);
+async function splitDatasets(openHome: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
+  const all = await fileDatasets(openHome);
   const made = all.find((dataset) => dataset.datasetId === datasetId) as FileDataset;
   return { made, others: all.filter((dataset) => dataset !== made) };
 }
@@ -160,9 +155,9 @@ async function containedIn({ path, names }: FolderFile, datasets: readonly FileD
 }
 
 /** Returns `earlier` if `made` repeats its rows. This also detects a workbook that has grown, and an export of the last few days. */
-async function repeatedBy(participant: LocalHome, made: FileDataset, earlier: FileDataset | undefined): Promise<FileDataset | undefined> {
+async function repeatedBy(openHome: LocalHome, made: FileDataset, earlier: FileDataset | undefined): Promise<FileDataset | undefined> {
   if (earlier === undefined) return undefined;
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const isRepeated = await withTable(tables.ownFiles(made.datasetId), (table) =>
     withTable(tables.ownFiles(earlier.datasetId), (other) => repeatsRows(table, other)),
   );

@@ -34,14 +34,14 @@ export function activityCsv(
     visibleJson(JSON.stringify(fields)),
     ...remarks.map(() => ''),
   ]);
-  return [[...columns, ...remarks], ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
+  return [[...columns, ...remarks], ...rows].map((row) => `${row.map(escapeCell).join(',')}\r\n`).join('');
 }
 
 /**
  * Escapes a cell, as plain text. Text that starts with `=`, `+`, `-` or `@` gets a leading apostrophe.
  * Otherwise a spreadsheet would run the text as a formula, even if the text is in quotes.
  */
-function cellOf(text: string): string {
+function escapeCell(text: string): string {
   const inert = visibleText(/^(?:[\t\r\n]|\s*[=+\-@])/.test(text) ? `'${text}` : text);
   return /[",;\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
 }

@@ -24,7 +24,7 @@ import { orStoredIndex, readWithAge } from '../../home/stored-index.ts';
 import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { pricedOffer } from '../trades/own-trades.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { activityCsv } from './csv.ts';
@@ -41,26 +41,26 @@ const eventsByKind: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly str
 
 type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
 
-async function eventFilter({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
+async function eventFilter({ openHome }: MemberContext, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
   const subject = offerId === undefined ? (datasetId as Hex | undefined) : BigInt(offerId);
-  const about = subject === undefined ? await ownAddresses(participant) : [subject];
+  const about = subject === undefined ? await ownAddresses(openHome) : [subject];
   if (kind === undefined) return { about, except: [...eventsByKind.money, ...eventsByKind.identity] };
   if (kind === 'trade') return { about, except: Object.values(eventsByKind).flat() };
   return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsByKind[kind] };
 }
 
-async function activityList(member: Member, query: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
+async function activityList(member: MemberContext, query: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
   const { search, kind, labels = {}, offset = 0, limit = Infinity } = query;
-  const { participant } = member;
+  const { openHome } = member;
   const filter = await eventFilter(member, query);
-  const older = once(async () => (await (await participant.version1)?.views.trades()) ?? []);
+  const older = once(async () => (await (await openHome.version1)?.views.trades()) ?? []);
   const describe = async (event: IndexedEvent) =>
     activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
 
   // Let the index do the paging if it can.
   // It cannot tell which events match a search or moved this member's coins, so those queries scan all events below.
   if (!search && kind !== 'money') {
-    const { items, total } = await participant.index.events(filter, { offset, limit });
+    const { items, total } = await openHome.index.events(filter, { offset, limit });
     return { items: await mapConcurrently(items, 1, describe), total };
   }
 
@@ -76,7 +76,7 @@ async function activityList(member: Member, query: RequestOf<'activity.list'>): 
 
   const items: ActivityView[] = [];
   let total = 0;
-  for await (const event of participant.index.eachEvent(filter)) {
+  for await (const event of openHome.index.eachEvent(filter)) {
     const view = await describe(event);
     if (!isMatch(view)) continue;
     if (total >= offset && items.length < limit) items.push(view);
@@ -94,7 +94,7 @@ function eventView({ event, contract, blockNumber, atSeconds, transactionHash, f
 /**
  * Adds the details of an event's trade, request or dataset. `older` holds the member's trades on the first release's market (version 1).
  */
-async function activityView(member: Member, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
+async function activityView(member: MemberContext, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
   const { offerId, requestId, datasetId, fields, contract } = event;
   const kind = (Object.entries(eventsByKind).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;
   const view = { ...event, kind, step: stepName(event), words: null, datasetName: null, other: null, moved: null };
@@ -122,16 +122,16 @@ async function activityView(member: Member, event: EventView, older: readonly Of
   }
 
   if (datasetId === null) return view;
-  const { documents } = member.participant;
-  const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
+  const { documents } = member.openHome;
+  const ownId = await sourceOfCopy(member.openHome, datasetId as Hex);
   const dataset = (await documents.load(datasetDocument(ownId))) ?? (await loadDeletion(documents, ownId));
   if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
 }
 
-async function tradeOf(member: Member, offerId: string): Promise<Trade | undefined> {
-  const offer = await pricedOffer(member.participant, BigInt(offerId));
-  const own = await ownAddresses(member.participant);
+async function tradeOf(member: MemberContext, offerId: string): Promise<Trade | undefined> {
+  const offer = await pricedOffer(member.openHome, BigInt(offerId));
+  const own = await ownAddresses(member.openHome);
   if (offer === null || !(own.includes(offer.owner) || own.includes(offer.buyer))) return undefined;
   return {
     side: own.includes(offer.owner) ? 'owner' : 'consumer',
@@ -143,19 +143,19 @@ async function tradeOf(member: Member, offerId: string): Promise<Trade | undefin
   };
 }
 
-export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.'> {
-  const { participant } = member;
+export function historyHandlers(member: MemberContext): Handlers<'activity.' | 'outbox.'> {
+  const { openHome } = member;
   return {
-    'activity.list': (query) => orStoredIndex(participant, () => activityList(member, query)),
+    'activity.list': (query) => orStoredIndex(openHome, () => activityList(member, query)),
     'activity.offer': async ({ offerId }) => {
-      const offer = await participant.trade.offer(BigInt(offerId));
-      const events = offer && (await participant.trade.timeline(offer));
+      const offer = await openHome.trade.offer(BigInt(offerId));
+      const events = offer && (await openHome.trade.timeline(offer));
       return events?.map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })) ?? null;
     },
     'activity.export': ({ path }) =>
-      readWithAge(participant, async (asOfMs) => {
-        const { name, chain } = participant.network;
-        const { items } = await participant.index.events(await eventFilter(member, {}));
+      readWithAge(openHome, async (asOfMs) => {
+        const { name, chain } = openHome.network;
+        const { items } = await openHome.index.events(await eventFilter(member, {}));
         await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView), asOfMs)));
         return { path };
       }),

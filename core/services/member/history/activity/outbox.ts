@@ -6,7 +6,7 @@
 import { unlessMissing } from '../../../../adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
 import { outboxDocument } from '../../../../sharing/outbox.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 
 type OutboxStep = ResponseOf<'outbox.list'>[number];
 
@@ -19,7 +19,7 @@ const stepKinds: readonly (readonly [RegExp, OutboxStep['kind']])[] = [
   [/^(offer|readings|take-back|segment|aggregate|grant|post|claim|expire|revoke)\b/, 'offer'],
 ];
 
-export async function outboxList({ participant, agenda }: Member): Promise<OutboxStep[]> {
+export async function outboxList({ openHome, agenda }: MemberContext): Promise<OutboxStep[]> {
   const waiting = agenda
     .views()
     .filter(({ state }) => state !== 'paused' && state !== 'waiting-for-other')
@@ -32,10 +32,10 @@ export async function outboxList({ participant, agenda }: Member): Promise<Outbo
     }));
 
   const sent: OutboxStep[] = [];
-  for (const name of await participant.outbox.pending()) {
+  for (const name of await openHome.outbox.pending()) {
     const method = name.split('-')[0] ?? name;
     // The step may have ended since it was listed.
-    const since = await participant.savedAtMs(outboxDocument(name)).catch(unlessMissing);
+    const since = await openHome.savedAtMs(outboxDocument(name)).catch(unlessMissing);
     if (typeof since === 'number') sent.push({ name, state: 'sent', method, kind: kindOf(name), since });
   }
   return [...sent, ...waiting];

@@ -22,7 +22,7 @@ import { dataNotInHome, evidenceNotAvailable } from '../../../../sharing/evidenc
 import { isFinalOutcome } from '../../../../sharing/evidence/trade.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 
@@ -32,7 +32,7 @@ interface StoredTable {
   readonly seed: Hex;
 }
 
-export function evidenceHandlers(member: Member): Handlers<'evidence.'> {
+export function evidenceHandlers(member: MemberContext): Handlers<'evidence.'> {
   return {
     'evidence.plan': async (request) => {
       const { table, isSealed } = await loadEndedTrade(member, request);
@@ -42,8 +42,8 @@ export function evidenceHandlers(member: Member): Handlers<'evidence.'> {
   };
 }
 
-async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>, { signal }: Caller) {
-  const { trade, index, network } = member.participant;
+async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.save'>, { signal }: Caller) {
+  const { trade, index, network } = member.openHome;
   const { offer, table } = await loadEndedTrade(member, request);
   if (request.withData && table === null) throw dataNotInHome();
   const included = request.withData ? table : null;
@@ -71,16 +71,16 @@ async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>,
 }
 
 /** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
-async function loadEndedTrade(member: Member, { offerId }: RequestOf<'evidence.plan'>) {
-  const { participant } = member;
+async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evidence.plan'>) {
+  const { openHome } = member;
   const view = await requireOfferView(member, offerId, {}, { isCommand: true });
-  const offer = await participant.trade.offer(BigInt(offerId));
+  const offer = await openHome.trade.offer(BigInt(offerId));
   if (offer === null || !isFinalOutcome(offer.state))
     throw evidenceNotAvailable(
       offer?.state === 'sold' ? say`This trade has not ended yet.` : say`Nobody has bought this offer, so there is no trade to prove.`,
       say`Save the evidence after the buyer has confirmed the delivery, or after the trade was decided or refunded.`,
     );
-  const table = await findTable(participant, offer);
+  const table = await findTable(openHome, offer);
   return { offer, table, isSealed: view.sealed === true };
 }
 

@@ -14,16 +14,16 @@ import { ownAddresses } from '../../membership/delegates/records.ts';
 import { roleNames } from '../../membership/identity/roles.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { partnerNames, privateNames, savePartnerName, saveTypedName, unconfirmedNames } from '../../membership/names/private-names.ts';
-import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
 import { usesCoins } from './uses-coins.ts';
 
 /** An address, the role in which it appeared, and the number of trades in that role. */
-type Meeting = readonly [address: string, role: RoleName | null, trades: number];
+type Appearance = readonly [address: string, role: RoleName | null, trades: number];
 
 /** Returns the addresses with a private or an unconfirmed name, and a function that gives those names of any address. */
-async function knownNames(participant: LocalHome) {
-  const names = await privateNames(participant);
-  const unconfirmed = await unconfirmedNames(participant);
+async function knownNames(openHome: LocalHome) {
+  const names = await privateNames(openHome);
+  const unconfirmed = await unconfirmedNames(openHome);
   const namesOf = (address: Hex) => {
     const unconfirmedName = unconfirmed.get(address);
     return { address, name: names.get(address) ?? null, ...(unconfirmedName !== undefined && { unconfirmedName }) };
@@ -31,18 +31,18 @@ async function knownNames(participant: LocalHome) {
   return { named: [...names.keys(), ...unconfirmed.keys()], namesOf };
 }
 
-async function allPeople(member: Member, refresh: boolean): Promise<PersonView[]> {
-  const { participant } = member;
-  const { named, namesOf } = await knownNames(participant);
-  const own = await ownAddresses(participant);
-  const meetings: Meeting[] = [
-    ...participant.pseudonyms.flatMap(({ address }) => roleNames(participant.applied.roles).map((role): Meeting => [address, role, 0])),
-    ...named.map((address): Meeting => [address, null, 0]),
-    ...(await whileOnline(() => orStoredIndex(participant, () => meetingsOnChain(member)), [])),
+async function allPeople(member: MemberContext, refresh: boolean): Promise<PersonView[]> {
+  const { openHome } = member;
+  const { named, namesOf } = await knownNames(openHome);
+  const own = await ownAddresses(openHome);
+  const appearances: Appearance[] = [
+    ...openHome.pseudonyms.flatMap(({ address }) => roleNames(openHome.applied.roles).map((role): Appearance => [address, role, 0])),
+    ...named.map((address): Appearance => [address, null, 0]),
+    ...(await whileOnline(() => orStoredIndex(openHome, () => appearancesOnChain(member)), [])),
   ];
 
-  const confirmed = new Map((await confirmedNames(participant, { refresh })).map(({ address, name }) => [address, name]));
-  const people = [...Map.groupBy(meetings, ([address]) => address as Hex)].map(([address, met]) => ({
+  const confirmed = new Map((await confirmedNames(openHome, { refresh })).map(({ address, name }) => [address, name]));
+  const people = [...Map.groupBy(appearances, ([address]) => address as Hex)].map(([address, met]) => ({
     ...namesOf(address),
     confirmedName: confirmed.get(address) ?? null,
     mine: own.includes(address),
@@ -52,23 +52,23 @@ async function allPeople(member: Member, refresh: boolean): Promise<PersonView[]
   return people.filter(({ address }) => BigInt(address) !== 0n);
 }
 
-async function meetingsOnChain(member: Member): Promise<Meeting[]> {
-  const { index, pseudonyms, trade } = member.participant;
+async function appearancesOnChain(member: MemberContext): Promise<Appearance[]> {
+  const { index, pseudonyms, trade } = member.openHome;
   const own = pseudonyms.map(({ address }) => address);
-  const older = (await (await member.participant.version1)?.views.trades()) ?? [];
+  const older = (await (await member.openHome.version1)?.views.trades()) ?? [];
   const pairs = await index.read((tables) => tables.tradingPairs(own));
   const olderPairs = older.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
   return [
-    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Meeting[] => [
+    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Appearance[] => [
       [owner, 'owner', offers],
       [buyer, 'consumer', offers],
     ]),
-    ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Meeting => [buyer, 'consumer', 0]),
+    ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Appearance => [buyer, 'consumer', 0]),
   ];
 }
 
-export function peopleHandlers(member: Member): Handlers<'person.'> {
-  const { participant, changed } = member;
+export function peopleHandlers(member: MemberContext): Handlers<'person.'> {
+  const { openHome, changed } = member;
   return {
     'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
       const found = (await allPeople(member, isCommand)).filter(({ name, unconfirmedName, confirmedName, address, roles }) =>
@@ -79,19 +79,19 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
       return pageOf(found, page);
     },
     'person.names': async () => {
-      const { named, namesOf } = await knownNames(participant);
-      const own = await ownAddresses(participant);
+      const { named, namesOf } = await knownNames(openHome);
+      const own = await ownAddresses(openHome);
       const addresses = new Set([...own, ...named]);
       return [...addresses].map((address) => ({ ...namesOf(address), mine: own.includes(address) }));
     },
-    'person.confirmed': (query) => confirmedNames(participant, query),
+    'person.confirmed': (query) => confirmedNames(openHome, query),
     'person.name': async ({ address, name, ofShare }) => {
       const save = ofShare ? savePartnerName : saveTypedName;
-      if (await save(participant, address as Hex, name)) changed('people');
+      if (await save(openHome, address as Hex, name)) changed('people');
       return {};
     },
-    'person.partners': async () => [...(await partnerNames(participant))].map(([address, name]) => ({ address, name })),
-    'person.me': async () => ({ appliedName: await joinedName(participant.documents) }),
-    'person.usesCoins': async () => ({ usesCoins: await usesCoins(participant) }),
+    'person.partners': async () => [...(await partnerNames(openHome))].map(([address, name]) => ({ address, name })),
+    'person.me': async () => ({ appliedName: await joinedName(openHome.documents) }),
+    'person.usesCoins': async () => ({ usesCoins: await usesCoins(openHome) }),
   };
 }

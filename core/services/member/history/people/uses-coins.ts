@@ -17,13 +17,13 @@ import { ownAddresses } from '../../membership/delegates/records.ts';
  */
 const NEWEST = { limit: 100 };
 
-export async function usesCoins(participant: ReadingHome): Promise<boolean> {
-  const { network, index } = participant;
+export async function usesCoins(openHome: ReadingHome): Promise<boolean> {
+  const { network, index } = openHome;
   // An external chain takes fees for every step.
   if (network.chain.genesisHash === null) return true;
-  const versions = (await storedListings(participant)).flatMap((record) => record.versions);
+  const versions = (await storedListings(openHome)).flatMap((record) => record.versions);
   if (versions.some(({ listing }) => listing.price !== '0')) return true;
-  const own = await ownAddresses(participant);
+  const own = await ownAddresses(openHome);
   if (own.length === 0) return false;
   return whileOnline(() => index.reading(() => index.read((tables) => hasPricedTrade(tables, own)), { orOld: true }), false);
 }

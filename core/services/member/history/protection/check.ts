@@ -12,7 +12,7 @@ import { snarkjsProof } from '../../../../proofs/proof.ts';
 import { parseVerifyingKey } from '../../../../proofs/verifying-key.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { transferOf } from '../../../../sharing/watch.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import type { TradeFacts } from './facts.ts';
 import { provesEveryReading } from './offer-steps.ts';
@@ -28,7 +28,7 @@ const notChecked = (text: Sentence): Verdict => ({ outcome: 'not-checked', text 
  * `compareReceived` compares a buyer's data with its record, and is passed in because the method depends on the market's version.
  */
 export async function checkTrade(
-  member: Member,
+  member: MemberContext,
   facts: TradeFacts,
   compareReceived: () => Promise<Comparisons>,
   caller: Caller,
@@ -50,14 +50,14 @@ export async function checkTrade(
   };
 }
 
-async function verifyProof({ participant }: Member, facts: TradeFacts): Promise<Verdict> {
+async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Promise<Verdict> {
   const { version, market, signals, proof, isOffline } = facts;
   if (version === 1) return notChecked(say`Vouchsafe cannot verify the proofs of version 1 again.`);
   if (signals === null && !isOffline) return notChecked(say`The network has no proof for this offer.`);
   if (signals === null || proof === null) return notChecked(whyUnread(facts));
 
   const key = parseVerifyingKey(market?.circuits.requirement?.verifyingKey);
-  if (!(await participant.prover.verify(key, signals, snarkjsProof(proof))))
+  if (!(await openHome.prover.verify(key, signals, snarkjsProof(proof))))
     return {
       outcome: 'failed',
       text: say`The recorded proof is not valid for this request and this record. Do not rely on it, and tell the network's operator.`,
@@ -67,11 +67,11 @@ async function verifyProof({ participant }: Member, facts: TradeFacts): Promise<
   return { outcome: 'passed', text };
 }
 
-async function compareOwn({ participant }: Member, datasetId: Hex, recorded: bigint, caller: Caller): Promise<Comparisons> {
-  const dataset = await participant.documents.load(datasetDocument(datasetId));
+async function compareOwn({ openHome }: MemberContext, datasetId: Hex, recorded: bigint, caller: Caller): Promise<Comparisons> {
+  const dataset = await openHome.documents.load(datasetDocument(datasetId));
   if (dataset?.version !== 2) return [];
-  const tables = await participant.tables;
-  const root = await tables.recomputeOwn({ datasetId, seed: dataset.seed }, transferOf(participant, watchFor(caller, 'check')));
+  const tables = await openHome.tables;
+  const root = await tables.recomputeOwn({ datasetId, seed: dataset.seed }, transferOf(openHome, watchFor(caller, 'check')));
   return [{ what: 'dataset-root', local: String(root), chain: String(recorded), holds: root === recorded }];
 }
 

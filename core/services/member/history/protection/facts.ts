@@ -5,7 +5,7 @@
  */
 
 import { decodeCall } from '../../../../adapters/chain/contract-calls.ts';
-import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
 import type { StoredEvent } from '../../../../adapters/chain/index/final-events.ts';
 import { decodeOfferCall } from '../../../../adapters/chain/trade-calls.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -17,7 +17,7 @@ import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { claimIn } from '../../../../sharing/trade/preview-claim.ts';
 import type { KeyDelivery } from '../../../../sharing/trade/purchase-workflow.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import { withSeal } from '../trades/offer-views.ts';
 
 type EventName = StoredEvent['event'];
@@ -54,9 +54,9 @@ export interface TradeFacts extends Trade {
  * Collects a trade's facts, and omits those that need the network while offline.
  * Call this inside `index.reading` with `orOld`, so that an outdated index is accepted.
  */
-export async function collectFacts(member: Member, { offer, version }: Trade): Promise<TradeFacts> {
-  const { participant } = member;
-  const { index, network } = participant;
+export async function collectFacts(member: MemberContext, { offer, version }: Trade): Promise<TradeFacts> {
+  const { openHome } = member;
+  const { index, network } = openHome;
   const ids = { offerId: BigInt(offer.offerId), requestId: offer.requestId as Hex, datasetId: offer.datasetId as Hex };
   const contract = version === 1 ? 'sharingMarket' : 'tradeMarket';
   const events = eventsOfSteps(await whileOnline(() => index.read((tables) => tables.timeline(contract, ids)), []));
@@ -69,7 +69,7 @@ export async function collectFacts(member: Member, { offer, version }: Trade): P
   const [offerData, paymentData] = calls ?? [];
   const call = offerData === undefined ? null : decodeOfferCall(offerData);
   const signers = call && market && receiptSigners(call, network.chain.chainId, market);
-  const purchase = offer.side === 'consumer' ? await loadPurchase(participant, offer.offerId) : undefined;
+  const purchase = offer.side === 'consumer' ? await loadPurchase(openHome, offer.offerId) : undefined;
   return {
     offer,
     version,
@@ -114,10 +114,10 @@ function publicSignals({ published, recorded, verified }: TradeEvents): bigint[]
 }
 
 /** Fetches the call data of an event's transaction. A node of an external chain may have dropped it. @throws AppError `CHAIN_UNREACHABLE` */
-async function callDataOf({ participant: { index } }: Member, event: StoredEvent | undefined): Promise<string | undefined> {
+async function callDataOf({ openHome: { index } }: MemberContext, event: StoredEvent | undefined): Promise<string | undefined> {
   const [completed] = await index.withTransactions(event === undefined ? [] : [event]);
   if (completed === undefined) return undefined;
-  const transaction = await asking(() => index.provider.getTransaction(completed.transactionHash))();
+  const transaction = await withChainErrors(() => index.provider.getTransaction(completed.transactionHash))();
   return transaction?.data;
 }
 
@@ -129,8 +129,8 @@ function payerOf(data: string): TradeFacts['paidBy'] {
   return decodeCall('tradeMarket', 'confirm', data) === null ? 'judge' : 'buyer';
 }
 
-async function sealedBy(member: Member, { sealed, ...offer }: OfferView): Promise<TradeFacts['sealedBy']> {
+async function sealedBy(member: MemberContext, { sealed, ...offer }: OfferView): Promise<TradeFacts['sealedBy']> {
   if (!sealed) return null;
-  const sale = await member.participant.documents.load(saleDocument(offer.offerId));
+  const sale = await member.openHome.documents.load(saleDocument(offer.offerId));
   return sale?.listed?.seal || (await withSeal(member, offer)).sealed ? 'home' : 'chain';
 }

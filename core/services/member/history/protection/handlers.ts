@@ -6,7 +6,7 @@
 
 import type { TradeRef } from '../../../../operations/protection.ts';
 import type { CallContext } from '../../../hosting/link.ts';
-import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 import { checkTrade } from './check.ts';
 import { collectFacts, type Trade } from './facts.ts';
@@ -18,12 +18,12 @@ const FRESH_MS = 2000;
 
 /** `checkReceived` and `findTrade` are parameters because they differ between the versions of the market contract. */
 export function protectionHandlers(
-  member: Member,
+  member: MemberContext,
   checkReceived: Handlers['received.check'],
   findTrade = findVersion2,
 ): Handlers<'protection.'> {
-  const { participant } = member;
-  const reading = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true, freshMs: FRESH_MS });
+  const { openHome } = member;
+  const reading = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true, freshMs: FRESH_MS });
   const factsOf = async (trade: TradeRef) => collectFacts(member, await findTrade(member, trade));
   const check = async (trade: TradeRef, context: CallContext) => {
     const compareReceived = async () => (await checkReceived({ offerId: trade.offerId }, context)).checks;
@@ -33,7 +33,7 @@ export function protectionHandlers(
    * `reading` falls back to old data after a short wait.
    * Commands and checks first wait for a full update, so that a slow network does not make them skip anything.
    */
-  const catchUp = () => whileOnline(() => participant.index.catchUp(), null);
+  const catchUp = () => whileOnline(() => openHome.index.catchUp(), null);
   return {
     'protection.get': async (trade, { isCommand }) => {
       if (isCommand) await catchUp();
@@ -43,10 +43,10 @@ export function protectionHandlers(
       await catchUp();
       return reading(() => check(trade, context));
     },
-    'protection.block': ({ number }) => whileOnline(() => verifyFinalBlock(participant, number), null),
+    'protection.block': ({ number }) => whileOnline(() => verifyFinalBlock(openHome, number), null),
   };
 }
 
-async function findVersion2(member: Member, { offerId, side }: TradeRef): Promise<Trade> {
+async function findVersion2(member: MemberContext, { offerId, side }: TradeRef): Promise<Trade> {
   return { version: 2, offer: await requireOfferView(member, offerId, { side }, {}) };
 }

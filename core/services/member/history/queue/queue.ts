@@ -6,13 +6,13 @@
 import { AppError } from '../../../../base/app-error.ts';
 import { QueuedSales } from '../../selling/queue/queued-sales.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type Member, ownTopics } from '../../work/member.ts';
+import { type MemberContext, ownTopics } from '../../work/member.ts';
 import { cancelQueuedJob, listQueuedJobs } from './queued-jobs.ts';
 
-export function openQueue(member: Member): Feature<'queue.'> {
+export function openQueue(member: MemberContext): Feature<'queue.'> {
   const sales = new QueuedSales(member);
   const list = async () => {
-    const jobs = await member.participant.index.reading(() => listQueuedJobs(member), { orOld: true });
+    const jobs = await member.openHome.index.reading(() => listQueuedJobs(member), { orOld: true });
     return [...jobs, ...(await sales.list())].sort((left, right) => left.sinceMs - right.sinceMs);
   };
   return {

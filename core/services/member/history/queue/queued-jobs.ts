@@ -16,7 +16,7 @@ import { isDraft } from '../../selling/offers/withdrawal.ts';
 import type { JobView } from '../../work/agenda/agenda.ts';
 import { workId } from '../../work/agenda/job-reports.ts';
 import type { Job } from '../../work/agenda/stored-jobs.ts';
-import { blockingErrorOf, isQueued, type Member, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member.ts';
 
 interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
   /** The prefix of the name that the step's transaction gets in the outbox. */
@@ -25,14 +25,14 @@ interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
   readonly endedUpToBlock?: number;
 }
 
-export async function listQueuedJobs(member: Member): Promise<QueueEntryView[]> {
+export async function listQueuedJobs(member: MemberContext): Promise<QueueEntryView[]> {
   const entries: QueueEntryView[] = [];
   for (const view of member.agenda.views()) {
     const { entry: job } = view;
     const step = job.paused ? undefined : await unsentStep(member, job);
     if (step === undefined) continue;
     entries.push({
-      id: workId(member.participant, job),
+      id: workId(member.openHome, job),
       kind: step.kind,
       subject: job.id,
       title: step.title,
@@ -48,23 +48,23 @@ export async function listQueuedJobs(member: Member): Promise<QueueEntryView[]> 
 }
 
 /** Returns a job's state for the list. A one-off command runs no background jobs, so it shows every stored job as `queued`. */
-function stateOf(member: Member, { entry, state }: JobView): QueueEntryView['state'] {
+function stateOf(member: MemberContext, { entry, state }: JobView): QueueEntryView['state'] {
   if (state === 'failed') return 'failed';
   return state === 'running' && !isQueued(member, entry) ? 'sending' : 'queued';
 }
 
 /** Cancels a job. Returns false if it is too late for that, and the job then continues. */
-export async function cancelQueuedJob(member: Member, id: string): Promise<boolean> {
-  const { participant, agenda } = member;
-  const job = agenda.views().find(({ entry }) => workId(participant, entry) === id)?.entry;
+export async function cancelQueuedJob(member: MemberContext, id: string): Promise<boolean> {
+  const { openHome, agenda } = member;
+  const job = agenda.views().find(({ entry }) => workId(openHome, entry) === id)?.entry;
   if (job === undefined) return false;
-  const sale = job.kind === 'offer' ? await participant.documents.load(saleDocument(job.id)) : undefined;
+  const sale = job.kind === 'offer' ? await openHome.documents.load(saleDocument(job.id)) : undefined;
   const upload = sale && agenda.view({ kind: 'dataset', id: sale.datasetId })?.entry;
   if (!(await removeUnlessSigned(member, job))) return false;
 
   // Only a confirmation was cancelled. The price is still locked, so add a job that follows the trade to its end.
-  if (job.kind === 'purchase' && (await loadPurchase(participant, job.id))?.state === 'received') await agenda.add(job);
-  if (sale !== undefined) await participant.documents.remove(saleDocument(job.id));
+  if (job.kind === 'purchase' && (await loadPurchase(openHome, job.id))?.state === 'received') await agenda.add(job);
+  if (sale !== undefined) await openHome.documents.remove(saleDocument(job.id));
   if (upload !== undefined && !upload.paused) {
     const isOnlyForThisOffer = upload.sinceMs >= job.sinceMs && !(await isNeededByOffer(member, upload.id));
     // Cancel the dataset's upload if it was only for this offer. Otherwise resume it, because stopping the offer may have paused it.
@@ -77,7 +77,7 @@ export async function cancelQueuedJob(member: Member, id: string): Promise<boole
  * Removes a job, and puts it back if its transaction is already signed. Returns whether it stays removed.
  * The job is stopped before the outbox is read, so nothing can be signed after the check.
  */
-async function removeUnlessSigned(member: Member, job: Job): Promise<boolean> {
+async function removeUnlessSigned(member: MemberContext, job: Job): Promise<boolean> {
   await member.agenda.remove(job);
   let isRemoved = false;
   try {
@@ -89,15 +89,15 @@ async function removeUnlessSigned(member: Member, job: Job): Promise<boolean> {
   return isRemoved;
 }
 
-async function isSigned({ participant: { outbox } }: Member, { transaction, endedUpToBlock = -1 }: UnsentStep): Promise<boolean> {
+async function isSigned({ openHome: { outbox } }: MemberContext, { transaction, endedUpToBlock = -1 }: UnsentStep): Promise<boolean> {
   // Read in this order, because the outbox remembers a finished transaction before it removes the pending one.
   if ((await outbox.pending()).some((name) => name.startsWith(transaction))) return true;
   return (await outbox.finished()).some(({ name, blockNumber }) => name.startsWith(transaction) && blockNumber > endedUpToBlock);
 }
 
 /** Whether a queued offer needs this dataset. Its upload cannot be cancelled then, because the offer's job would start it again. */
-async function isNeededByOffer({ participant, agenda }: Member, datasetId: string): Promise<boolean> {
-  const drafts = (await sales(participant)).filter((sale) => sale.datasetId === datasetId && isDraft(sale));
+async function isNeededByOffer({ openHome, agenda }: MemberContext, datasetId: string): Promise<boolean> {
+  const drafts = (await sales(openHome)).filter((sale) => sale.datasetId === datasetId && isDraft(sale));
   return drafts.some(({ offerId }) => agenda.view({ kind: 'offer', id: offerId })?.entry.paused === false);
 }
 
@@ -105,7 +105,7 @@ async function isNeededByOffer({ participant, agenda }: Member, datasetId: strin
  * Describes what a job has yet to send. Returns undefined if that is already sent, or if the job belongs to a feed, a listing or an order,
  * which would restart it after a cancellation.
  */
-async function unsentStep(member: Member, job: Job): Promise<UnsentStep | undefined> {
+async function unsentStep(member: MemberContext, job: Job): Promise<UnsentStep | undefined> {
   const { kind, id } = job;
   if (kind === 'offer') return unsentOffer(member, id);
   if (kind === 'purchase') return unsentPurchase(member, job);
@@ -114,13 +114,13 @@ async function unsentStep(member: Member, job: Job): Promise<UnsentStep | undefi
     if (work === undefined || work.state === 'published') return undefined;
     return { kind: 'request', title: requirementOf(work).title ?? '', transaction: `publish-${id.slice(2)}` };
   }
-  const work = kind === 'dataset' ? await member.participant.documents.load(datasetDocument(id)) : undefined;
+  const work = kind === 'dataset' ? await member.openHome.documents.load(datasetDocument(id)) : undefined;
   if (work === undefined || work.ofFeed || work.state === 'recorded' || work.state === 'ready') return undefined;
   return { kind: 'upload', title: work.name, transaction: `record-${id.slice(2)}` };
 }
 
-async function unsentOffer(member: Member, offerId: string): Promise<UnsentStep | undefined> {
-  const { documents, index } = member.participant;
+async function unsentOffer(member: MemberContext, offerId: string): Promise<UnsentStep | undefined> {
+  const { documents, index } = member.openHome;
   const sale = await documents.load(saleDocument(offerId));
   if (sale === undefined || !isDraft(sale) || sale.listed !== undefined) return undefined;
   const indexedBlock = index.status().block ?? -1;
@@ -130,13 +130,13 @@ async function unsentOffer(member: Member, offerId: string): Promise<UnsentStep 
   return { kind: 'offer', title, transaction: `offer-${offerId}`, ...(earlier && { endedUpToBlock: indexedBlock }) };
 }
 
-async function unsentPurchase(member: Member, { id, decided }: Job): Promise<UnsentStep | undefined> {
+async function unsentPurchase(member: MemberContext, { id, decided }: Job): Promise<UnsentStep | undefined> {
   const offer = decided.accept || decided.confirm ? await indexedOffer(member, id) : undefined;
   if (offer === undefined) return undefined;
   const request = await loadOwnRequest(member, offer.requestId);
   if (request !== undefined && orderIn(request.words) !== null) return undefined;
   const title = (request && requirementOf(request).title) ?? '';
-  const state = (await loadPurchase(member.participant, id))?.state ?? 'found';
+  const state = (await loadPurchase(member.openHome, id))?.state ?? 'found';
   if (decided.accept && offer.state === 'open' && (state === 'found' || state === 'fetched'))
     return { kind: 'purchase', title, transaction: `buy-${id}-` };
   // List only a confirmation that the user has asked for separately.
@@ -146,7 +146,7 @@ async function unsentPurchase(member: Member, { id, decided }: Job): Promise<Uns
   return undefined;
 }
 
-function indexedOffer({ participant: { index } }: Member, offerId: string) {
+function indexedOffer({ openHome: { index } }: MemberContext, offerId: string) {
   const read = () => index.read((tables) => tables.offer(BigInt(offerId)));
   return whileOnline(() => index.reading(read, { orOld: true }), undefined);
 }

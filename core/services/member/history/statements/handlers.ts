@@ -15,42 +15,42 @@ import type { ReadingHome } from '../../home/ports.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { totalWorth } from './total-worth.ts';
 
-export function statementHandlers({ participant, host }: Member): Handlers<'statement.'> {
-  const { index, network } = participant;
+export function statementHandlers({ openHome, host }: MemberContext): Handlers<'statement.'> {
+  const { index, network } = openHome;
   // Fetch the network file first, because a statement needs the newest rates.
   // On an idle chain, the program checks for a new file only every ten minutes.
   const withNewestData = async <Result>(work: (rates: Rates | undefined, asOfMs: number | undefined) => Promise<Result>) => {
-    const isRenewed = await participant.renewNetwork();
+    const isRenewed = await openHome.renewNetwork();
     // Announce the new network file, so that the rest of the program uses the same rates.
     if (isRenewed) host.notify('renewed', {});
-    const { rates } = isRenewed ? (await networkIn(participant.home)).network : network;
-    return readWithAge(participant, (asOfMs) => work(rates, asOfMs));
+    const { rates } = isRenewed ? (await networkIn(openHome.home)).network : network;
+    return readWithAge(openHome, (asOfMs) => work(rates, asOfMs));
   };
   return {
     'statement.rates': () => network.rates ?? null,
-    'statement.worth': async (query) => ({ money: await totalWorth(participant, query) }),
+    'statement.worth': async (query) => ({ money: await totalWorth(openHome, query) }),
     'statement.list': () =>
       withNewestData(async (rates, asOfMs) => {
-        const all = await ownEntries(participant, rates, (side) => index.dailyPayments(side));
+        const all = await ownEntries(openHome, rates, (side) => index.dailyPayments(side));
         const months = Map.groupBy(all, ({ payment }) => monthOf(payment.atSeconds * 1000));
-        return [...months].map(([month, entries]) => monthView(month, entries, rates, participant, asOfMs)).reverse();
+        return [...months].map(([month, entries]) => monthView(month, entries, rates, openHome, asOfMs)).reverse();
       }),
     'statement.get': ({ month }) =>
       withNewestData(async (rates, asOfMs) => {
         const payments = async (side: PaymentFilter) => (await index.payments({ ...side, ...spanOfMonth(month) })).items.reverse();
-        const entries = await ownEntries(participant, rates, payments);
+        const entries = await ownEntries(openHome, rates, payments);
         const views = await entryViews(index, entries);
-        const ownNames = await confirmedNames(participant, { addresses: entries.map(({ own }) => own) });
+        const ownNames = await confirmedNames(openHome, { addresses: entries.map(({ own }) => own) });
         return {
-          ...monthView(month, entries, rates, participant, asOfMs),
+          ...monthView(month, entries, rates, openHome, asOfMs),
           network: network.name,
-          member: tradingName(entries, ownNames) ?? (await joinedName(participant.documents)),
+          member: tradingName(entries, ownNames) ?? (await joinedName(openHome.documents)),
           number: statementNumberOf(month, rates?.currency ?? null, views),
           entries: views,
-          confirmed: await confirmedNames(participant, { addresses: views.map(({ other }) => other) }),
+          confirmed: await confirmedNames(openHome, { addresses: views.map(({ other }) => other) }),
         };
       }),
   };
@@ -58,13 +58,13 @@ export function statementHandlers({ participant, host }: Member): Handlers<'stat
 
 /** Returns the member's entries among `payments`, oldest first. */
 async function ownEntries<Payment extends TradePayment>(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   rates: Rates | undefined,
   payments: (side: PaymentFilter) => Promise<Payment[]>,
 ): Promise<Entry<Payment>[]> {
-  const own = await ownAddresses(participant);
-  const side = async (filter: 'from' | 'to', place: number) =>
-    (await payments({ [filter]: own })).flatMap((payment) => entriesOf(payment, rates)[place] ?? []);
+  const own = await ownAddresses(openHome);
+  const side = async (filter: 'from' | 'to', position: number) =>
+    (await payments({ [filter]: own })).flatMap((payment) => entriesOf(payment, rates)[position] ?? []);
   const entries = [...(await side('from', 0)), ...(await side('to', 1))];
   return entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
 }

@@ -12,9 +12,9 @@ import { ownAddresses } from '../../membership/delegates/records.ts';
 import { secondsOf } from '../trades/payments.ts';
 
 /** Returns null if the network has no rates, or if the member's trades do not add up to the amount in the query. */
-export async function totalWorth(participant: ReadingHome, query: RequestOf<'statement.worth'>): Promise<string | null> {
+export async function totalWorth(openHome: ReadingHome, query: RequestOf<'statement.worth'>): Promise<string | null> {
   const { wei, side, period, of } = query;
-  const { index, network } = participant;
+  const { index, network } = openHome;
   if (network.rates === undefined) return null;
   const direction = side === 'owner' ? 'to' : 'from';
   const pricesOf = async (address: Hex) => {
@@ -23,7 +23,7 @@ export async function totalWorth(participant: ReadingHome, query: RequestOf<'sta
     return all.get(of) ?? [];
   };
 
-  const addresses = await ownAddresses(participant);
+  const addresses = await ownAddresses(openHome);
   const prices = (await index.reading(() => Promise.all(addresses.map(pricesOf)))).flat();
   const found = prices.reduce((sum, price) => sum + BigInt(price.count) * price.wei, 0n);
   return found === BigInt(wei) ? worthOfAll(network.rates, prices) : null;

@@ -26,27 +26,22 @@ type EndingStep = keyof typeof steps;
  * Tries to end the trade, and returns the offer's new state. A trade that has timed out is settled, even if that gives another outcome than
  * the step asks for. `resume` advances the member's own sale or purchase.
  */
-export async function endTrade(
-  participant: TradingHome,
-  step: EndingStep,
-  offerId: string,
-  resume: () => Promise<void>,
-): Promise<TradeOffer> {
-  const recorded = () => recordedOffer(participant, offerId);
+export async function endTrade(openHome: TradingHome, step: EndingStep, offerId: string, resume: () => Promise<void>): Promise<TradeOffer> {
+  const recorded = () => recordedOffer(openHome, offerId);
   if (step === 'refund') {
     const before = await recorded();
     // Fail now if no refund is possible. Otherwise `resume` would download the data of a running sale.
-    if (!nextTurn('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
+    if (!nextTurn('buyer', before, await openHome.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
     await resume();
     return recorded();
   }
 
-  const work = await requireSale(participant, offerId);
+  const work = await requireSale(openHome, offerId);
   // After an offer has ended unsold, the owner may have made a new draft with the same id. `resume` would publish that draft.
   if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();
   // The offer is taken back only once the home knows that it was sent. Otherwise the workflow would send it again.
-  if (step === 'revoke' && (await recorded()).state === 'open' && (await requireSale(participant, offerId)).state === 'offered')
-    await takeBack(participant, offerId, resume);
+  if (step === 'revoke' && (await recorded()).state === 'open' && (await requireSale(openHome, offerId)).state === 'offered')
+    await takeBack(openHome, offerId, resume);
   return recorded();
 }
 

@@ -14,25 +14,25 @@ import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { DescribedOffer } from '../../buying/purchases/purchases.ts';
 import { termsView } from '../../data/terms-of-use.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { pastTrades } from '../../market/past-trades.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { endingBlock, endTrade, requireDone } from './ending.ts';
 import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, requireOfferView } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
 
-export function tradeHandlers(member: Member) {
-  const { participant } = member;
+export function tradeHandlers(member: MemberContext) {
+  const { openHome } = member;
   return {
     'requirement.offers': (request, caller) => offersForRequest(member, request, caller),
     'offer.list': (request, caller) => listOffers(member, request, caller),
     'offer.payments': (request) => listPayments(member, request),
     'offer.earnings': (request) => listEarnings(member, request),
     'offer.get': ({ offerId, ...lookup }, caller) => requireOfferView(member, offerId, lookup, caller),
-    'offer.trust': () => trustIn(participant),
+    'offer.trust': () => trustIn(openHome),
     'offer.step': (request, caller) => takeStep(member, request, caller),
     // `isCommand` makes this fail while the chain is unreachable. Otherwise the app would show the offer as having no terms of use.
     'market.stated': async ({ offerId }) =>
@@ -40,8 +40,12 @@ export function tradeHandlers(member: Member) {
   } satisfies Partial<Handlers>;
 }
 
-async function takeStep(member: Member, { offerId, step }: RequestOf<'offer.step'>, caller: Caller): Promise<ResponseOf<'offer.step'>> {
-  const { participant, agenda } = member;
+async function takeStep(
+  member: MemberContext,
+  { offerId, step }: RequestOf<'offer.step'>,
+  caller: Caller,
+): Promise<ResponseOf<'offer.step'>> {
+  const { openHome, agenda } = member;
   if (step === 'post' || step === 'acknowledge' || step === 'notDelivered')
     throw new AppError('OFFER_WRONG_STATE', {
       what: 'This step exists only for trades of version 1.',
@@ -49,26 +53,26 @@ async function takeStep(member: Member, { offerId, step }: RequestOf<'offer.step
       remedy: 'Look up the id in the list, and try again.',
     });
   const [kind, side] = step === 'refund' ? (['purchase', 'consumer'] as const) : (['offer', 'owner'] as const);
-  const offer = await endTrade(participant, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
+  const offer = await endTrade(openHome, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
   // Report the trade before `requireDone` can throw, so that a command prints it even if it has not ended as asked.
   caller.onProgress({ step, fraction: null, note: { trade: await requireOfferView(member, offerId, { side }, caller) } });
   requireDone(step, offer);
-  return { blockNumber: await endingBlock(participant, offer) };
+  return { blockNumber: await endingBlock(openHome, offer) };
 }
 
 async function offersForRequest(
-  member: Member,
+  member: MemberContext,
   { requestId, everybody }: RequestOf<'requirement.offers'>,
   caller: Caller,
 ): Promise<ResponseOf<'requirement.offers'>> {
-  const { trade } = member.participant;
+  const { trade } = member.openHome;
   // A command fails for a request that is unknown, or whose text contradicts its recorded conditions.
-  if (caller.isCommand) await requirePublishedRequest(member.participant, requestId as Hex);
+  if (caller.isCommand) await requirePublishedRequest(member.openHome, requestId as Hex);
   const offers: ResponseOf<'requirement.offers'> = [];
   for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
     const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);
     if (found === undefined) continue;
-    const { paid, atFault } = await pastTrades(member.participant, found.view.owner as Hex);
+    const { paid, atFault } = await pastTrades(member.openHome, found.view.owner as Hex);
     offers.push({ ...found.view, stated: statedView(found.seen), sales: { paid, atFault } });
   }
   return offers;
@@ -89,7 +93,7 @@ function statedView(seen: DescribedOffer | null): StatedView {
 }
 
 /** Returns whom a member must trust in this network: the judges of disputed sales, and the contributors to the proving keys. */
-export async function trustIn({ home, network, documents }: Pick<Participant, 'home' | 'network' | 'documents'>): Promise<TradeTrustView> {
+export async function trustIn({ home, network, documents }: Pick<OpenHome, 'home' | 'network' | 'documents'>): Promise<TradeTrustView> {
   const earlier = network.authorities?.members.find(({ account }) => account === network.earlier?.enrolmentAddress);
   const records = [await documents.list(saleDocument.prefix), await documents.list(boughtDocument.prefix)];
   return {

@@ -15,7 +15,7 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { partsOf } from '../../data/datasets/lineage.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { largeSellers } from './large-sellers.ts';
 import { briefView, isReceived, listedView, withSeal } from './offer-views.ts';
@@ -39,12 +39,12 @@ const sortedCache = new WeakMap<readonly OwnTrade[], SortedTrades>();
 
 const newestFirst = (left: ListEntry, right: ListEntry) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0);
 
-function listEntry(member: Member, trade: OwnTrade, now: bigint): ListEntry {
+function listEntry(member: MemberContext, trade: OwnTrade, now: bigint): ListEntry {
   const received = trade.side === 'consumer' && isReceived(member, trade.offerId);
   return { view: briefView(member, trade, now, received), price: trade.offer?.price ?? 0n };
 }
 
-export function sortedTrades(member: Member, trades: readonly OwnTrade[]): SortedTrades {
+export function sortedTrades(member: MemberContext, trades: readonly OwnTrade[]): SortedTrades {
   const known = sortedCache.get(trades);
   if (known !== undefined) return known;
   const running: OwnTrade[] = [];
@@ -77,26 +77,26 @@ const noRest: PriceTotal = { count: 0, wei: 0n };
  * Removes the entries that have been archived since they were read.
  * The caller must query the archive before its next `await`, or a delivery could be listed twice.
  */
-export function stillUnarchived<Entry extends ListEntry>({ participant }: Member, entries: readonly Entry[]): readonly Entry[] {
-  const archive = archiveOf(participant.home);
+export function stillUnarchived<Entry extends ListEntry>({ openHome }: MemberContext, entries: readonly Entry[]): readonly Entry[] {
+  const archive = archiveOf(openHome.home);
   return archive.exists ? entries.filter(({ view }) => view.side === 'owner' || !archive.has(view.offerId)) : entries;
 }
 
 /** Reads as many archived deliveries as a page can need. A search needs all. A null filter matches none. */
 export async function newestArchived(
-  member: Member,
+  member: MemberContext,
   filter: DeliveryFilter | null,
   { offset = 0, limit, search }: SearchRequest,
   caller: Pick<Caller, 'isCommand'>,
 ): Promise<ListStart> {
-  const { participant } = member;
-  const archive = archiveOf(participant.home);
+  const { openHome } = member;
+  const archive = archiveOf(openHome.home);
   const total = filter === null ? noRest : archive.total(filter);
   if (filter === null || total.count === 0) return { entries: [], rest: noRest };
 
   const needed = search || limit === undefined ? total.count : Math.min(total.count, offset + limit);
   const deliveries = archive.newest(filter, needed);
-  const trades = await readTrades(caller, (readsChain) => archivedTrades(participant, deliveries, readsChain));
+  const trades = await readTrades(caller, (readsChain) => archivedTrades(openHome, deliveries, readsChain));
   const entries = trades.map((trade) => listEntry(member, trade, 0n));
   if (needed === total.count) return { entries, rest: noRest };
   return { entries, rest: { count: total.count - entries.length, wei: total.wei - totalPrice(entries) } };
@@ -107,29 +107,29 @@ type TradeQuery = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>
 /**
  * Translates a query into a filter for the archive. Returns null if nothing there can match, because the archive holds only paid purchases.
  */
-async function archiveFilter({ participant }: Member, query: TradeQuery): Promise<DeliveryFilter | null> {
+async function archiveFilter({ openHome }: MemberContext, query: TradeQuery): Promise<DeliveryFilter | null> {
   const { side, state = 'paid', offerId, datasetId, requestId, person, onlyWithData } = query;
-  if (side === 'owner' || (state !== 'paid' && state !== 'ended') || !archiveOf(participant.home).exists) return null;
+  if (side === 'owner' || (state !== 'paid' && state !== 'ended') || !archiveOf(openHome.home).exists) return null;
   const filter = { requestId, person, onlyWithData };
   if (datasetId === undefined) return { ...filter, offerIds: offerId === undefined ? undefined : [offerId] };
-  const offerIds = await whileOnline(() => participant.trade.offerIds({ datasetId: datasetId as Hex }), []);
+  const offerIds = await whileOnline(() => openHome.trade.offerIds({ datasetId: datasetId as Hex }), []);
   return { ...filter, offerIds: offerIds.map(String).filter((id) => id === (offerId ?? id)) };
 }
 
 /** Reads the paid sales of large sellers that a page can need, apart from the `known` trades. The caller filters them. */
 async function newestLargeSales(
-  member: Member,
+  member: MemberContext,
   query: TradeQuery,
   datasetIds: readonly string[] | null,
   known: readonly OwnTrade[],
 ): Promise<ListStart> {
-  const { participant } = member;
+  const { openHome } = member;
   const { side, state = 'paid', offset = 0, limit = Infinity } = query;
   const none = { entries: [], rest: noRest };
-  if (side === 'consumer' || (state !== 'paid' && state !== 'ended') || participant.network.markets.length === 0) return none;
+  if (side === 'consumer' || (state !== 'paid' && state !== 'ended') || openHome.network.markets.length === 0) return none;
 
   const read = (tables: IndexTables): ListStart => {
-    const owners = largeSellers(participant, tables);
+    const owners = largeSellers(openHome, tables);
     if (owners.length === 0) return none;
     const sold = known.flatMap(({ side: own, offer }) => (own === 'owner' && offer && owners.includes(offer.owner) ? offer : []));
     const knownIds = new Set(known.filter((trade) => trade.side === 'owner').map(({ offerId }) => BigInt(offerId)));
@@ -143,7 +143,7 @@ async function newestLargeSales(
     const count = totals.reduce((sum, total) => sum + total.count, -counted.length);
     return { entries, rest: { count, wei: totals.reduce((sum, total) => sum + total.wei, -totalPrice(counted)) } };
   };
-  return whileOnline(() => participant.index.read(read), none);
+  return whileOnline(() => openHome.index.read(read), none);
 }
 
 /** Returns the paid sales of `owners` that may match the query, or undefined if the query has no filter and all of them match. */
@@ -163,19 +163,19 @@ function filteredSales(
 }
 
 /** Builds the list entry of an ended offer from the chain index alone, without the home's record. */
-export function endedOfferEntry(member: Member, side: OwnTrade['side'], offer: IndexedOffer): ListEntry {
+export function endedOfferEntry(member: MemberContext, side: OwnTrade['side'], offer: IndexedOffer): ListEntry {
   const { offerId, requestId, datasetId, price } = offer;
   return { view: briefView(member, { offerId: String(offerId), side, requestId, datasetId, offer, work: undefined }, 0n, false), price };
 }
 
 /** Returns the chain's time, if one of the trades needs it. */
-async function timeFor({ participant }: Member, trades: readonly OwnTrade[]): Promise<bigint> {
-  return trades.some(({ offer }) => offer !== null) ? participant.trade.timeSeconds() : 0n;
+async function timeFor({ openHome }: MemberContext, trades: readonly OwnTrade[]): Promise<bigint> {
+  return trades.some(({ offer }) => offer !== null) ? openHome.trade.timeSeconds() : 0n;
 }
 
 export const olderEntry = (view: OfferView): ListEntry => ({ view, price: BigInt(view.price), isComplete: true });
 
-export async function completeViews(member: Member, entries: readonly ListEntry[]): Promise<OfferView[]> {
+export async function completeViews(member: MemberContext, entries: readonly ListEntry[]): Promise<OfferView[]> {
   const views: OfferView[] = [];
   for (const { view, isComplete } of entries) views.push(isComplete ? view : await listedView(member, view));
   return views;
@@ -186,12 +186,12 @@ export function totalPrice(entries: readonly Pick<ListEntry, 'price'>[]): bigint
 }
 
 /** Keeps the entries whose dataset, request, id or other party has all words of `search`. */
-export async function searchEntries<Entry extends ListEntry>(member: Member, entries: Entry[], search?: string): Promise<Entry[]> {
+export async function searchEntries<Entry extends ListEntry>(member: MemberContext, entries: Entry[], search?: string): Promise<Entry[]> {
   if (!search) return entries;
   const views = await completeViews(member, entries);
   const names = await searchedNames(member);
-  return entries.filter((_, place) => {
-    const { side, owner, consumer, datasetName, words, offerId } = views[place] as OfferView;
+  return entries.filter((_, index) => {
+    const { side, owner, consumer, datasetName, words, offerId } = views[index] as OfferView;
     const other = (side === 'owner' ? consumer : owner) as Hex;
     return matches(search, datasetName, other, names.get(other), words?.title, offerId, ...(words?.slots ?? []).map(({ asks }) => asks));
   });
@@ -199,19 +199,19 @@ export async function searchEntries<Entry extends ListEntry>(member: Member, ent
 
 /** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
 export async function listedTrades(
-  member: Member,
+  member: MemberContext,
   query: TradeQuery,
   caller: Pick<Caller, 'isCommand'>,
   older: readonly OfferView[] = [],
 ): Promise<ListStart> {
   const { side, state, offerId, datasetId, requestId, person } = query;
-  const trades = await readTrades(caller, (readsChain) => ownTrades(member.participant, readsChain));
+  const trades = await readTrades(caller, (readsChain) => ownTrades(member.openHome, readsChain));
   const { running, ended } = sortedTrades(member, trades);
   const filter = await archiveFilter(member, query);
   const unarchived = filter === null ? ended : stillUnarchived(member, ended);
   const archived = await newestArchived(member, filter, query, caller);
   const now = await timeFor(member, running);
-  const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
+  const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.openHome, datasetId as Hex))];
   const sales = await newestLargeSales(member, query, datasetIds, trades);
   const rest = { count: archived.rest.count + sales.rest.count, wei: archived.rest.wei + sales.rest.wei };
 
@@ -236,7 +236,7 @@ export async function listedTrades(
 }
 
 export async function listOffers(
-  member: Member,
+  member: MemberContext,
   query: RequestOf<'offer.list'>,
   caller: Pick<Caller, 'isCommand'>,
   older: readonly OfferView[] = [],
@@ -249,11 +249,11 @@ export async function listOffers(
 }
 
 /** Lists the trades that have a record in the home: first the sales, then the purchases. */
-async function listRecords(member: Member, query: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
+async function listRecords(member: MemberContext, query: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
   const readsChain = query.records === 'with-chain';
-  const { owner: sold = [], consumer: bought = [] } = Object.groupBy(await ownTrades(member.participant, readsChain), ({ side }) => side);
-  const deliveries = query.side === 'owner' ? [] : archiveOf(member.participant.home).newest({});
-  const archived = await archivedTrades(member.participant, deliveries, readsChain);
+  const { owner: sold = [], consumer: bought = [] } = Object.groupBy(await ownTrades(member.openHome, readsChain), ({ side }) => side);
+  const deliveries = query.side === 'owner' ? [] : archiveOf(member.openHome.home).newest({});
+  const archived = await archivedTrades(member.openHome, deliveries, readsChain);
   const purchases = new Map([...bought, ...archived].map((trade) => [trade.offerId, trade]));
   const all = sold.concat([...purchases.values()].sort((left, right) => (left.offerId < right.offerId ? -1 : 1)));
   const trades = all.filter(({ side, work }) => work !== undefined && side === (query.side ?? side));

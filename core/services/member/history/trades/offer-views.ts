@@ -21,7 +21,7 @@ import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import { blockingErrorOf, isQueued, type Member, secondsView, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 
@@ -29,8 +29,8 @@ const nobody: Hex = `0x${'00'.repeat(20)}`;
 const bothSides = ['owner', 'consumer'] as const;
 
 /** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
-export function briefView(member: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
-  const { participant, agenda } = member;
+export function briefView(member: MemberContext, trade: OwnTrade, now: bigint, received: boolean): OfferView {
+  const { openHome, agenda } = member;
   const { offerId, side, requestId, datasetId, offer, work } = trade;
   const turn = offer && nextTurn(side === 'owner' ? 'owner' : 'buyer', offer, now);
   const price = offer?.price ?? 0n;
@@ -61,10 +61,10 @@ export function briefView(member: Member, trade: OwnTrade, now: bigint, received
     ...(offer && {
       sale: {
         state: offer.state,
-        sides: sidesIn(participant, offer),
+        sides: sidesIn(openHome, offer),
         atSeconds: secondsView(offer.dueAt),
         hasTimedOut: turn?.actions.includes('settle') === true,
-        isEarlierMarket: isEarlierMarket(participant.network, offer.market),
+        isEarlierMarket: isEarlierMarket(openHome.network, offer.market),
       },
     }),
     ...(work && {
@@ -81,7 +81,7 @@ export function briefView(member: Member, trade: OwnTrade, now: bigint, received
  * Whether a job is making the offer or the purchase right now.
  * A job that only polls the chain does not count, because no event would tell the app that the poll has ended.
  */
-function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
+function isInProgress(agenda: MemberContext['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
   if (work?.state === 'ended') return false;
   const job = agenda.view({ kind: side === 'owner' ? 'offer' : 'purchase', id: offerId });
   if (job === undefined || !(job.attended || job.state === 'running')) return false;
@@ -93,7 +93,7 @@ function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: 
  * Whether the trade has a step that waits to be sent.
  * A job that only watches its trade also waits for the network, but has nothing to send.
  */
-function hasQueuedStep(member: Member, { side, offerId, work }: OwnTrade): boolean {
+function hasQueuedStep(member: MemberContext, { side, offerId, work }: OwnTrade): boolean {
   const name = { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId } as const;
   if (work?.state === 'ended' || !isQueued(member, name)) return false;
   if (side === 'owner') return work?.state !== 'offered';
@@ -114,23 +114,23 @@ function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waits
  * Marks a purchase as sealed (end-to-end encrypted) if the home's own request asks for that, and any received data is signed accordingly.
  * A sale needs no such check, because the owner's record says whether it is sealed.
  */
-export async function withSeal({ participant }: Member, view: OfferView): Promise<OfferView> {
-  const listingId = view.side === 'consumer' ? await sealedListingOf(participant, view.requestId as Hex, '') : null;
+export async function withSeal({ openHome }: MemberContext, view: OfferView): Promise<OfferView> {
+  const listingId = view.side === 'consumer' ? await sealedListingOf(openHome, view.requestId as Hex, '') : null;
   if (listingId === null) return view;
-  const period = (await loadOrigin(participant, view.offerId))?.delivery?.period ?? null;
-  return !view.received || (await isReceivedFor(participant, view.offerId, { listingId, period })) ? { ...view, sealed: true } : view;
+  const period = (await loadOrigin(openHome, view.offerId))?.delivery?.period ?? null;
+  return !view.received || (await isReceivedFor(openHome, view.offerId, { listingId, period })) ? { ...view, sealed: true } : view;
 }
 
 /** Adds the dataset's name and the request's conditions to a brief view. */
-export async function listedView(member: Member, view: OfferView): Promise<OfferView> {
+export async function listedView(member: MemberContext, view: OfferView): Promise<OfferView> {
   const { offerId, side, requestId, datasetId } = view;
-  const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
-  const dataset = await member.participant.documents.load(datasetDocument(ownId));
+  const ownId = await sourceOfCopy(member.openHome, datasetId as Hex);
+  const dataset = await member.openHome.documents.load(datasetDocument(ownId));
   const known = await whileOnline(() => loadPublishedRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
   // For received data, show the stored owner against whom it was checked.
   // The stored owner is also used if the chain lacks the offer, as for a draft, or a purchase lost in a restore of the network.
-  const origin = view.received || view.owner === nobody ? await loadOrigin(member.participant, offerId) : undefined;
+  const origin = view.received || view.owner === nobody ? await loadOrigin(member.openHome, offerId) : undefined;
   const owned = view.owner === nobody ? (dataset ?? origin) : (origin ?? view);
   const { sale } = view;
   // The market does not record why an offer ended unsold.
@@ -139,7 +139,7 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   return {
     ...(await withSeal(member, view)),
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
-    datasetName: (dataset ?? (await loadDeletion(member.participant.documents, ownId)))?.name ?? null,
+    datasetName: (dataset ?? (await loadDeletion(member.openHome.documents, ownId)))?.name ?? null,
     owner: owned?.owner ?? nobody,
     consumer: known?.request.buyer ?? view.consumer,
     price: String(price),
@@ -150,8 +150,8 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   };
 }
 
-export function isReceived({ participant }: Member, offerId: string): boolean {
-  return hasReceived(participant, offerId);
+export function isReceived({ openHome }: MemberContext, offerId: string): boolean {
+  return hasReceived(openHome, offerId);
 }
 
 interface Lookup {
@@ -166,24 +166,24 @@ interface Lookup {
  * If the chain is unreachable, a command fails, while the app gets what the home has stored.
  */
 export async function findTrade(
-  member: Member,
+  member: MemberContext,
   offerId: string,
   { side: preferred, everybody = false }: Lookup,
   { isCommand = false }: Pick<Caller, 'isCommand'>,
 ): Promise<{ readonly view: OfferView; readonly seen: DescribedOffer | null } | undefined> {
-  const { participant } = member;
+  const { openHome } = member;
   const read = async () => {
-    const offer = await pricedOffer(participant, BigInt(offerId));
+    const offer = await pricedOffer(openHome, BigInt(offerId));
     if (offer === null) return null;
     const known = await loadPublishedRequest(member, offer.requestId);
-    const seen = known === undefined ? null : await readDescribedOffer(participant, offer, known.requirement);
-    return { offer, seen, now: await participant.trade.timeSeconds() };
+    const seen = known === undefined ? null : await readDescribedOffer(openHome, offer, known.requirement);
+    return { offer, seen, now: await openHome.trade.timeSeconds() };
   };
   const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
 
-  const works = { owner: await participant.documents.load(saleDocument(offerId)), consumer: await loadPurchase(participant, offerId) };
-  const sides = [...bothSides.filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
-  const delegates = sides.length > 0 ? [] : (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const works = { owner: await openHome.documents.load(saleDocument(offerId)), consumer: await loadPurchase(openHome, offerId) };
+  const sides = [...bothSides.filter((side) => works[side]), ...(offer ? sidesIn(openHome, offer) : [])];
+  const delegates = sides.length > 0 ? [] : (await delegatesIn(openHome.documents)).map(({ address }) => address);
   const delegated = bothSides.filter((side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer));
   sides.push(...delegated);
   const side = sides.find((each) => each === preferred) ?? sides[0] ?? (everybody ? 'consumer' : undefined);
@@ -203,7 +203,7 @@ export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {
 
 /** @throws AppError `OFFER_UNKNOWN` */
 export async function requireOfferView(
-  member: Member,
+  member: MemberContext,
   offerId: string,
   lookup: Lookup,
   caller: Pick<Caller, 'isCommand'>,

@@ -51,7 +51,7 @@ export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer)
 const CHANGES_MAX = 10_000;
 
 class TradeCache {
-  readonly #participant: ReadingHome;
+  readonly #openHome: ReadingHome;
   readonly #mutex = createQueue();
   /**
    * The cached offers. `#pseudonyms` says how many of the member's pseudonyms they cover, so setting it to 0 forces a full read.
@@ -64,11 +64,11 @@ class TradeCache {
   readonly #changed = new Set<bigint>();
   #joined: { readonly from: readonly unknown[]; readonly trades: readonly OwnTrade[] } | undefined;
 
-  constructor(participant: ReadingHome) {
-    this.#participant = participant;
-    participant.index.onChange(({ everything, accounts, offers }) => {
+  constructor(openHome: ReadingHome) {
+    this.#openHome = openHome;
+    openHome.index.onChange(({ everything, accounts, offers }) => {
       if (everything) this.#pseudonyms = 0;
-      if (!participant.pseudonyms.some(({ address }) => accounts.has(address))) return;
+      if (!openHome.pseudonyms.some(({ address }) => accounts.has(address))) return;
       for (const offerId of offers) this.#changed.add(offerId);
       this.#changes += offers.size;
       if (this.#changes < CHANGES_MAX) return;
@@ -80,17 +80,17 @@ class TradeCache {
 
   async trades(readsChain: boolean): Promise<readonly OwnTrade[]> {
     // This read makes the index catch up, which reports the changed offers.
-    if (readsChain) await this.#participant.trade.blockSeconds();
+    if (readsChain) await this.#openHome.trade.blockSeconds();
     const offers = readsChain ? await this.#mutex(() => this.#readOffers()) : undefined;
-    const sold = await sales(this.#participant);
-    const bought = await unarchivedPurchases(this.#participant);
-    const archive = archiveOf(this.#participant.home);
+    const sold = await sales(this.#openHome);
+    const bought = await unarchivedPurchases(this.#openHome);
+    const archive = archiveOf(this.#openHome.home);
 
     const from = [offers, sold, bought, archive.revision];
-    if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
+    if (this.#joined === undefined || this.#joined.from.some((part, index) => part !== from[index])) {
       // A delivery that was archived and then reopened may still have its record only in the archive.
       const names = archive.reopenedOffers().map((offerId) => boughtDocument(offerId).name);
-      const reopened = await this.#participant.records(boughtDocument, names);
+      const reopened = await this.#openHome.records(boughtDocument, names);
       const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));
       this.#joined = { from, trades: [...this.#join('owner', sold, offers), ...purchases] };
     }
@@ -98,8 +98,8 @@ class TradeCache {
   }
 
   async #readOffers(): Promise<ReadonlyMap<string, PricedOffer>> {
-    const { pseudonyms, index } = this.#participant;
-    const archive = archiveOf(this.#participant.home);
+    const { pseudonyms, index } = this.#openHome;
+    const archive = archiveOf(this.#openHome.home);
     if (this.#archiveRevision !== archive.revision) this.#followArchive(archive);
     const isWhole = this.#pseudonyms === pseudonyms.length;
     const changed = [...this.#changed];
@@ -112,12 +112,12 @@ class TradeCache {
       const offers = new Map(isWhole ? this.#offers : []);
       if (isWhole)
         for (const offerId of changed) {
-          const offer = await pricedOffer(this.#participant, offerId);
-          if (offer !== null && sidesIn(this.#participant, offer).length > 0) offers.set(String(offerId), offer);
+          const offer = await pricedOffer(this.#openHome, offerId);
+          if (offer !== null && sidesIn(this.#openHome, offer).length > 0) offers.set(String(offerId), offer);
         }
       else {
-        const sold = await sales(this.#participant);
-        for (const { words: _, ...offer } of await index.read((tables) => offersOf(this.#participant, tables, sold)))
+        const sold = await sales(this.#openHome);
+        for (const { words: _, ...offer } of await index.read((tables) => offersOf(this.#openHome, tables, sold)))
           offers.set(String(offer.offerId), offer);
       }
       this.#offers = offers;
@@ -129,7 +129,7 @@ class TradeCache {
   }
 
   #followArchive(archive: Archive): void {
-    const isOwnSale = (offer: PricedOffer) => sidesIn(this.#participant, offer).includes('owner');
+    const isOwnSale = (offer: PricedOffer) => sidesIn(this.#openHome, offer).includes('owner');
     this.#offers = new Map([...this.#offers].filter(([offerId, offer]) => isOwnSale(offer) || !archive.has(offerId)));
     for (const offerId of archive.reopenedOffers()) this.#changed.add(BigInt(offerId));
     this.#archiveRevision = archive.revision;
@@ -142,17 +142,17 @@ class TradeCache {
       trades.set(offerId, { offerId, side, requestId, datasetId, offer: offers.get(offerId) ?? null, work });
     }
     for (const [offerId, offer] of offers)
-      if (!trades.has(offerId) && sidesIn(this.#participant, offer).includes(side))
+      if (!trades.has(offerId) && sidesIn(this.#openHome, offer).includes(side))
         trades.set(offerId, { offerId, side, requestId: offer.requestId, datasetId: offer.datasetId, offer, work: undefined });
     return [...trades.values()];
   }
 }
 
 /** Reads the member's offers from the index. It includes a paid sale of a large seller only if the home has its record. */
-function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
-  const archive = archiveOf(participant.home);
-  const parties = participant.pseudonyms.map(({ address }) => address);
-  const large = largeSellers(participant, tables);
+function offersOf(openHome: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
+  const archive = archiveOf(openHome.home);
+  const parties = openHome.pseudonyms.map(({ address }) => address);
+  const large = largeSellers(openHome, tables);
   if (!archive.exists && large.length === 0) return tables.offers({ parties }).items;
   return [
     ...tables.offers({ owners: parties.filter((address) => !large.includes(address)) }).items,
@@ -164,15 +164,15 @@ function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly Sa
 
 /** Loads archived deliveries. An unreadable record is only reported. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
 export async function archivedTrades(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   deliveries: readonly { readonly offerId: string }[],
   readsChain: boolean,
 ): Promise<OwnTrade[]> {
   const trades: OwnTrade[] = [];
-  for (const [place, { offerId }] of deliveries.entries()) {
-    if (place % 1000 === 999) await setImmediate(); // lets other work run during a long list
-    const work = await participant.record(boughtDocument(offerId));
-    const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
+  for (const [index, { offerId }] of deliveries.entries()) {
+    if (index % 1000 === 999) await setImmediate(); // lets other work run during a long list
+    const work = await openHome.record(boughtDocument(offerId));
+    const offer = readsChain ? await pricedOffer(openHome, BigInt(offerId)) : null;
     const subject = work ?? offer;
     if (subject !== null)
       trades.push({ offerId, side: 'consumer', requestId: subject.requestId, datasetId: subject.datasetId, offer, work });
@@ -187,8 +187,8 @@ const caches = new WeakMap<LocalHome, TradeCache>();
  * It may lack paid sales of {@link largeSellers}.
  * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
  */
-export function ownTrades(participant: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {
-  const cache = caches.get(participant) ?? new TradeCache(participant);
-  caches.set(participant, cache);
-  return cache.trades(readsChain && participant.network.markets.length > 0);
+export function ownTrades(openHome: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {
+  const cache = caches.get(openHome) ?? new TradeCache(openHome);
+  caches.set(openHome, cache);
+  return cache.trades(readsChain && openHome.network.markets.length > 0);
 }

@@ -14,7 +14,7 @@ import type { RoleName } from '../../../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { largeSellers } from './large-sellers.ts';
 import {
   completeViews,
@@ -52,17 +52,17 @@ interface IndexedSide {
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 async function payments(
-  member: Member,
+  member: MemberContext,
   side: RoleName | undefined,
   older: readonly PaymentView[],
 ): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
-  const { participant } = member;
-  const { ended } = sortedTrades(member, await ownTrades(participant));
+  const { openHome } = member;
+  const { ended } = sortedTrades(member, await ownTrades(openHome));
   const own = paymentsCache.get(ended) ?? paymentsIn(ended);
   paymentsCache.set(ended, own);
 
-  const large = await participant.index.read((tables) => largeSellers(participant, tables));
-  const delegates = (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const large = await openHome.index.read((tables) => largeSellers(openHome, tables));
+  const delegates = (await delegatesIn(openHome.documents)).map(({ address }) => address);
   const accounts = { owner: [...large, ...delegates], consumer: delegates };
   const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
   const inMemory = own.filter(({ view }) => view.side !== 'owner' || !large.includes(view.owner as Hex));
@@ -79,7 +79,7 @@ const directions = { owner: 'to', consumer: 'from' } as const;
  * The result's `older` is the total of their remaining payments.
  */
 async function indexedPayments(
-  member: Member,
+  member: MemberContext,
   accounts: readonly IndexedSide[],
   query: RequestOf<'offer.payments'>,
 ): Promise<{ newest: Payment[]; older: PriceTotal }> {
@@ -88,7 +88,7 @@ async function indexedPayments(
   const newest: Payment[] = [];
   const all = { count: 0, wei: 0n };
   for (const { address, side } of accounts) {
-    const { offers, total } = await member.participant.index.read((tables) => ({
+    const { offers, total } = await member.openHome.index.read((tables) => ({
       offers: tables.newestPaid(directions[side], address, offset + limit, within),
       total: tables.prices(directions[side], address, within),
     }));
@@ -114,9 +114,9 @@ function* monthTotals(newestIn: (within?: Seconds) => number | undefined, totalI
   }
 }
 
-async function indexedMonths({ participant }: Member, accounts: readonly IndexedSide[]): Promise<MonthTotal[]> {
+async function indexedMonths({ openHome }: MemberContext, accounts: readonly IndexedSide[]): Promise<MonthTotal[]> {
   if (accounts.length === 0) return [];
-  return participant.index.read((tables) =>
+  return openHome.index.read((tables) =>
     accounts.flatMap(({ address, side }) => {
       const newestIn = (within?: Seconds) => tables.newestPaid(directions[side], address, 1, within).map(({ dueAt }) => Number(dueAt))[0];
       return [...monthTotals(newestIn, (within) => tables.prices(directions[side], address, within))];
@@ -125,18 +125,18 @@ async function indexedMonths({ participant }: Member, accounts: readonly Indexed
 }
 
 export async function listPayments(
-  member: Member,
+  member: MemberContext,
   query: RequestOf<'offer.payments'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.payments'>> {
   if (query.limit !== undefined) return paymentsPage(member, query, older);
-  return readWithAge(member.participant, async (asOfMs) => {
+  return readWithAge(member.openHome, async (asOfMs) => {
     const page = await paymentsPage(member, query, older);
     return asOfMs === undefined ? page : { ...page, asOfMs };
   });
 }
 
-async function paymentsPage(member: Member, query: RequestOf<'offer.payments'>, older: readonly PaymentView[]) {
+async function paymentsPage(member: MemberContext, query: RequestOf<'offer.payments'>, older: readonly PaymentView[]) {
   const { side, period = '' } = query;
   const { paid, indexed: accounts } = await payments(member, side, older);
   const indexed = await indexedPayments(member, accounts, query);
@@ -152,7 +152,7 @@ async function paymentsPage(member: Member, query: RequestOf<'offer.payments'>, 
   const wei = totalPrice(all) + rest.wei + indexed.older.wei;
   const { items } = pageOf(all, query);
   const offers = await completeViews(member, items);
-  return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: String(wei) };
+  return { items: offers.map((offer, index) => ({ offer, atSeconds: (items[index] as Payment).atSeconds })), total, wei: String(wei) };
 }
 
 /** Returns the start and the end of a year or month in the local time zone. */
@@ -161,14 +161,14 @@ export function secondsOf(period: string): Seconds {
   return [new Date(year, (month ?? 1) - 1).getTime() / 1000, new Date(year, month ?? 12).getTime() / 1000];
 }
 
-function archivedMonths({ participant }: Member): Iterable<MonthTotal> {
-  const archive = archiveOf(participant.home);
+function archivedMonths({ openHome }: MemberContext): Iterable<MonthTotal> {
+  const archive = archiveOf(openHome.home);
   const newestIn = (within?: Seconds) => archive.newest({ within }, 1)[0]?.seconds;
   return monthTotals(newestIn, (within) => archive.total({ within }));
 }
 
 export async function listEarnings(
-  member: Member,
+  member: MemberContext,
   { side, search }: RequestOf<'offer.earnings'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.earnings'>> {

@@ -15,7 +15,7 @@ import { originOf, provedPositions } from '../../buying/received/origin.ts';
 import { type JoinedPurchase, writeJoinedNote } from '../../buying/received/origin-note.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { privateNames } from '../../membership/names/private-names.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { listedTrades } from './offer-list.ts';
 
@@ -38,12 +38,12 @@ const NAMED_MAX = 3;
  * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
  */
 export async function exportPurchases(
-  member: Member,
+  member: MemberContext,
   { requestId, path, format, note, keepsExisting = false }: RequestOf<'requirement.export'>,
   caller: Caller,
 ): Promise<ResponseOf<'requirement.export'>> {
-  const { participant, host } = member;
-  if (await (await participant.version1)?.owns({ requestId }))
+  const { openHome, host } = member;
+  if (await (await openHome.version1)?.owns({ requestId }))
     throw new AppError('EXPORT_NOT_POSSIBLE', {
       what: 'This request is of version 1, whose offers do not say which columns answer it.',
       consequence: 'No file was written. The received data is kept.',
@@ -53,16 +53,16 @@ export async function exportPurchases(
   const { purchases, leftOut } = await selectPurchases(member, requestId as Hex, caller.signal);
   const missing = leftOut.map(({ text }) => text);
   if (purchases[0] === undefined) throw nothingToSave(missing);
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const { bytes, description, notes } = await tables.exportJoined(
     purchases[0].origin.requirement,
     purchases.map(({ offerId, seller, positions }) => ({ offerId, seller, positions })),
     { path, format, replaces: !keepsExisting },
-    transferOf(participant, watchFor(caller, 'copy')),
+    transferOf(openHome, watchFor(caller, 'copy')),
   );
   if (note !== undefined) {
-    const words = { spoken: (message: LocalizedText) => host.translate(message, note.language), conditions: note.conditions };
-    await writeJoinedNote(participant, purchases, { path, notes: [...missing, ...notes] }, words);
+    const localization = { spoken: (message: LocalizedText) => host.translate(message, note.language), conditions: note.conditions };
+    await writeJoinedNote(openHome, purchases, { path, notes: [...missing, ...notes] }, localization);
   }
 
   const views = purchases.map(({ offerId, seller, origin: { owner, confirmed, extent, stated } }) => ({
@@ -77,7 +77,7 @@ export async function exportPurchases(
 }
 
 /** Returns the purchases for the table in the order of their arrival, and the others with their reasons. */
-async function selectPurchases(member: Member, requestId: Hex, signal: AbortSignal) {
+async function selectPurchases(member: MemberContext, requestId: Hex, signal: AbortSignal) {
   const found: ReceivedPurchase[] = [];
   const leftOut: { offerId: string; reason: Reason; text: Sentence }[] = [];
   for (const { view } of (await listedTrades(member, { side: 'consumer', requestId }, {})).entries) {
@@ -91,7 +91,7 @@ async function selectPurchases(member: Member, requestId: Hex, signal: AbortSign
 
   found.sort((left, right) => left.origin.receivedAtMs - right.origin.receivedAtMs || left.offerId.localeCompare(right.offerId));
   const owners = found.map(({ origin }) => origin.owner);
-  const sellers = sellerNames(owners, await privateNames(member.participant));
+  const sellers = sellerNames(owners, await privateNames(member.openHome));
   return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
 }
 
@@ -110,9 +110,9 @@ function reasonToLeaveOut({ outcome, workState, received, record }: OfferView): 
   return workState === 'ended' ? 'disputed' : 'not-received';
 }
 
-async function receivedPurchase({ participant }: Member, offerId: string, requestId: Hex): Promise<ReceivedPurchase | Reason> {
-  const positions = await provedPositions(participant, offerId, (await requirePublishedRequest(participant, requestId)).requirement);
-  const origin = await originOf(participant, offerId);
+async function receivedPurchase({ openHome }: MemberContext, offerId: string, requestId: Hex): Promise<ReceivedPurchase | Reason> {
+  const positions = await provedPositions(openHome, offerId, (await requirePublishedRequest(openHome, requestId)).requirement);
+  const origin = await originOf(openHome, offerId);
   return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
 }
 

@@ -9,10 +9,10 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../../base/sentence.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { type Entry, entryName, type Listing, listingIn, signEntry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
+import { type Entry, entryName, type Listing, listingIn, serializeListing, signEntry } from '../../../../sharing/trade/catalogue.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
 import { requireReadyDataset } from '../../data/datasets/tables.ts';
-import { leaveTerms, requireVersion2Dataset, termsOfDataset } from '../../data/terms-of-use.ts';
+import { requireVersion2Dataset, termsOfDataset, uploadTerms } from '../../data/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { readEntries } from './read-entries.ts';
@@ -23,45 +23,45 @@ export interface ListedDataset extends Listing {
 }
 
 /** Returns the catalogue's datasets of active owners, sorted by title. @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE` */
-export async function readCatalogue(participant: TradingHome): Promise<ListedDataset[]> {
-  const entries = await readEntries(catalogueSources(participant, 0));
+export async function readCatalogue(openHome: TradingHome): Promise<ListedDataset[]> {
+  const entries = await readEntries(catalogueSources(openHome, 0));
   const listed = [...entries.values()].flatMap(({ datasetId, owner, words }) => {
     const listing = listingIn(words);
     return listing === null ? [] : { ...listing, datasetId, owner };
   });
-  return (await ofActiveOwners(participant, listed)).sort((left, right) => left.title.localeCompare(right.title));
+  return (await ofActiveOwners(openHome, listed)).sort((left, right) => left.title.localeCompare(right.title));
 }
 
 /** Leaves out the items of owners whose enrolment has expired or was revoked. */
-export async function ofActiveOwners<Item extends { owner: Hex }>(participant: ReadingHome, items: readonly Item[]): Promise<Item[]> {
-  const now = await participant.trade.timeSeconds();
+export async function ofActiveOwners<Item extends { owner: Hex }>(openHome: ReadingHome, items: readonly Item[]): Promise<Item[]> {
+  const now = await openHome.trade.timeSeconds();
   const active = new Set<Hex>();
   for (const owner of new Set(items.map((each) => each.owner))) {
-    const entity = await participant.chain.entity(owner);
+    const entity = await openHome.chain.entity(owner);
     if (entity !== null && !entity.revoked && entity.expiry >= now) active.add(owner);
   }
   return items.filter(({ owner }) => active.has(owner));
 }
 
 /** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
-export async function ownListing(participant: TradingHome, datasetId: Hex): Promise<Listing | null> {
-  return entryOf(participant, await requireDataset(participant, datasetId));
+export async function ownListing(openHome: TradingHome, datasetId: Hex): Promise<Listing | null> {
+  return entryOf(openHome, await requireDataset(openHome, datasetId));
 }
 
 /** Like {@link ownListing}, for a dataset that need not be in the home. */
-export async function entryOf(participant: TradingHome, dataset: Owned): Promise<Listing | null> {
-  return listingIn((await ownEntry(participant, dataset))?.words ?? '');
+export async function entryOf(openHome: TradingHome, dataset: Owned): Promise<Listing | null> {
+  return listingIn((await ownEntry(openHome, dataset))?.words ?? '');
 }
 
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
-export async function proposedListing(participant: LocalHome, datasetId: Hex): Promise<Listing> {
-  await requireVersion2Dataset(participant, datasetId);
-  return describeDataset(participant, await requireReadyDataset(participant, datasetId));
+export async function proposedListing(openHome: LocalHome, datasetId: Hex): Promise<Listing> {
+  await requireVersion2Dataset(openHome, datasetId);
+  return describeDataset(openHome, await requireReadyDataset(openHome, datasetId));
 }
 
 /** Returns what an entry says about a dataset, which need not be recorded yet. */
-export async function describeDataset(participant: LocalHome, { datasetId, name }: DatasetWork): Promise<Listing> {
-  const tables = await participant.tables;
+export async function describeDataset(openHome: LocalHome, { datasetId, name }: DatasetWork): Promise<Listing> {
+  const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   return {
     title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),
@@ -69,17 +69,17 @@ export async function describeDataset(participant: LocalHome, { datasetId, name 
     moreColumns: 0,
     ...(await tables.extent(datasetId)),
     keywords: [],
-    terms: await termsOfDataset(participant, datasetId),
+    terms: await termsOfDataset(openHome, datasetId),
   };
 }
 
 /** Adds a recorded dataset to the catalogue, or replaces its entry. @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW` */
 export async function listDataset(
-  participant: TradingHome,
+  openHome: TradingHome,
   datasetId: Hex,
   chosen: Partial<Pick<Listing, 'title' | 'keywords'>>,
 ): Promise<Listing> {
-  const words = wordsOfListing({ ...(await proposedListing(participant, datasetId)), ...chosen });
+  const words = serializeListing({ ...(await proposedListing(openHome, datasetId)), ...chosen });
   const listing = listingIn(words);
   if (listing === null)
     throw new AppError('LISTING_INVALID', {
@@ -87,15 +87,15 @@ export async function listDataset(
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  const dataset = await requireDataset(participant, datasetId);
-  await leaveTerms(participant, dataset.pseudonymIndex, listing.terms);
-  await replaceEntry(participant, dataset, words);
+  const dataset = await requireDataset(openHome, datasetId);
+  await uploadTerms(openHome, dataset.pseudonymIndex, listing.terms);
+  await replaceEntry(openHome, dataset, words);
   return listing;
 }
 
 /** Withdraws a dataset from the catalogue. @throws AppError `STORAGE_NODES_TOO_FEW` */
-export async function unlistDataset(participant: TradingHome, datasetId: Hex): Promise<void> {
-  await replaceEntry(participant, await requireReadyDataset(participant, datasetId), '');
+export async function unlistDataset(openHome: TradingHome, datasetId: Hex): Promise<void> {
+  await replaceEntry(openHome, await requireReadyDataset(openHome, datasetId), '');
 }
 
 type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
@@ -104,22 +104,22 @@ type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
  * Withdraws the entry of a deleted dataset. Nothing is sent if there is no entry, because a withdrawal counts against the owner's quota.
  * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
-export async function withdrawEntry(participant: TradingHome, dataset: Owned): Promise<void> {
-  if ((await ownEntry(participant, dataset))?.words) await replaceEntry(participant, dataset, '');
+export async function withdrawEntry(openHome: TradingHome, dataset: Owned): Promise<void> {
+  if ((await ownEntry(openHome, dataset))?.words) await replaceEntry(openHome, dataset, '');
 }
 
-async function ownEntry(participant: TradingHome, dataset: Owned): Promise<Entry | undefined> {
-  return (await readEntries(catalogueSources(participant, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
+async function ownEntry(openHome: TradingHome, dataset: Owned): Promise<Entry | undefined> {
+  return (await readEntries(catalogueSources(openHome, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
 }
 
 /** Signs and sends a new entry for a dataset. `words` is its JSON description, and an empty text withdraws the entry. */
-async function replaceEntry(participant: TradingHome, dataset: Owned, words: string): Promise<void> {
+async function replaceEntry(openHome: TradingHome, dataset: Owned, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
-  const sources = catalogueSources(participant, pseudonymIndex);
+  const sources = catalogueSources(openHome, pseudonymIndex);
   // The highest serial number wins. After an interrupted change, an offline proxy may hold a higher one than the proxies that answer.
   // Adding 1 to the highest known number is then not enough, so the new number is at least the current time.
-  const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
-  const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
+  const serial = Math.max(Math.floor(openHome.clock.nowMs()), ((await ownEntry(openHome, dataset))?.serial ?? 0) + 1);
+  const entry = signEntry(openHome.keysOf(pseudonymIndex).account, sources.deployment, { datasetId, serial, words });
 
   const failure = await sendToProxies(sources, (proxy) => proxy.putEntry(entry));
   if (failure !== undefined)

@@ -13,7 +13,7 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
 import { attachTerms, termsOfDataset, termsText, termsView } from '../../data/terms-of-use.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { pastTrades } from '../past-trades.ts';
 import { pastPrices, pastRequests } from '../requests/past-requests.ts';
 import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from './entries.ts';
@@ -25,16 +25,16 @@ import { type ListedDataset, listDataset, ownListing, proposedListing, readCatal
 const CACHE_MS = 50_000;
 
 export function catalogueHandlers(
-  member: Member,
+  member: MemberContext,
 ): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
-  const { participant } = member;
+  const { openHome } = member;
   /** On a network of version 1, only commands are refused, because the app shows these screens there too. */
-  const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);
+  const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
   const catalogue = async ({ isCommand }: CallContext) => {
-    if (!isCommand && cached !== undefined && participant.clock.nowMs() < cached.untilMs) return cached.entries;
-    const entries = await readCatalogue(participant);
-    cached = entries.length > PAGE_ENTRIES ? { entries, untilMs: participant.clock.nowMs() + CACHE_MS } : undefined;
+    if (!isCommand && cached !== undefined && openHome.clock.nowMs() < cached.untilMs) return cached.entries;
+    const entries = await readCatalogue(openHome);
+    cached = entries.length > PAGE_ENTRIES ? { entries, untilMs: openHome.clock.nowMs() + CACHE_MS } : undefined;
     return entries;
   };
   const changing = <Result>(context: CallContext, work: () => Promise<Result>) => {
@@ -59,31 +59,31 @@ export function catalogueHandlers(
       return { items: items.map(withTerms), total };
     },
     'catalogue.own': async ({ datasetId }) => {
-      const listing = await ownListing(participant, datasetId as Hex);
+      const listing = await ownListing(openHome, datasetId as Hex);
       return listing && withTerms(listing);
     },
-    'catalogue.proposal': async ({ datasetId }) => withTerms(await proposedListing(participant, datasetId as Hex)),
+    'catalogue.proposal': async ({ datasetId }) => withTerms(await proposedListing(openHome, datasetId as Hex)),
     'catalogue.add': async ({ datasetId, title, keywords }, context) => {
       // Text that was pasted into a form can contain invisible characters.
       const clean = (text: string) => (context.isCommand ? text : visibleText(text));
       const chosen = { keywords: keywords.map(clean), ...(title !== undefined && { title: clean(title) }) };
-      return withTerms(await changing(context, () => listDataset(participant, datasetId as Hex, chosen)));
+      return withTerms(await changing(context, () => listDataset(openHome, datasetId as Hex, chosen)));
     },
     'catalogue.remove': async ({ datasetId }, context) => {
-      await changing(context, () => unlistDataset(participant, datasetId as Hex));
+      await changing(context, () => unlistDataset(openHome, datasetId as Hex));
       return {};
     },
     'terms.attached': async ({ datasetId }, context) => {
       refuseCommandOnVersion1(context);
-      await requireDataset(participant, datasetId as Hex);
-      return termsView(await termsOfDataset(participant, datasetId as Hex));
+      await requireDataset(openHome, datasetId as Hex);
+      return termsView(await termsOfDataset(openHome, datasetId as Hex));
     },
     'terms.attach': async ({ datasetId, text }, context) =>
-      termsView(await changing(context, () => attachTerms(participant, datasetId as Hex, text))),
-    'terms.text': async ({ hash }) => ({ text: await termsText(participant, hash as Hex) }),
-    'market.requests': (query) => pastRequests(participant, query),
-    'market.prices': ({ words }) => pastPrices(participant, words),
-    'market.pastTrades': ({ owner }) => pastTrades(participant, owner as Hex),
+      termsView(await changing(context, () => attachTerms(openHome, datasetId as Hex, text))),
+    'terms.text': async ({ hash }) => ({ text: await termsText(openHome, hash as Hex) }),
+    'market.requests': (query) => pastRequests(openHome, query),
+    'market.prices': ({ words }) => pastPrices(openHome, words),
+    'market.pastTrades': ({ owner }) => pastTrades(openHome, owner as Hex),
   };
 }
 

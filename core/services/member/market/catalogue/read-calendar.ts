@@ -19,27 +19,27 @@ const READS_AT_ONCE = 4;
 const versionCaches = new WeakMap<TradingHome, Map<string, Version>>();
 
 /** @throws AppError `CATALOGUE_UNREACHABLE` */
-export async function readCalendar(participant: TradingHome, { listing: newest, secret }: KnownListing): Promise<Calendar> {
+export async function readCalendar(openHome: TradingHome, { listing: newest, secret }: KnownListing): Promise<Calendar> {
   if (newest.feed?.hours === undefined) return [];
   const { listingId } = newest;
-  const known = versionCaches.get(participant) ?? new Map<string, Version>();
-  versionCaches.set(participant, known);
+  const known = versionCaches.get(openHome) ?? new Map<string, Version>();
+  versionCaches.set(openHome, known);
   if (known.size > VERSIONS_CACHED) known.clear();
 
-  const numbers = Array.from({ length: newest.version - 1 }, (_, place) => place + 1);
+  const numbers = Array.from({ length: newest.version - 1 }, (_, index) => index + 1);
   const earlier = await mapConcurrently(numbers, READS_AT_ONCE, async (version) => {
     const key = `${listingId} ${version}`;
-    const read = known.get(key) ?? (await readVersion(participant, linkOf({ listingId, secret }), version));
+    const read = known.get(key) ?? (await readVersion(openHome, linkOf({ listingId, secret }), version));
     known.set(key, read);
     return read;
   });
-  return calendarOf([...earlier, newest], participant.clock.nowMs());
+  return calendarOf([...earlier, newest], openHome.clock.nowMs());
 }
 
 /** Reads one version. A missing or invalid version is treated as having no working hours, so it cannot excuse missing data. */
-async function readVersion(participant: TradingHome, link: string, version: number): Promise<Version> {
+async function readVersion(openHome: TradingHome, link: string, version: number): Promise<Version> {
   try {
-    const { sinceSeconds, feed } = (await readListing(participant, link, version)).listing;
+    const { sinceSeconds, feed } = (await readListing(openHome, link, version)).listing;
     return { version, sinceSeconds, feed };
   } catch (error) {
     if (isAppError(error) && error.code.startsWith('LISTING_')) return { version, sinceSeconds: 0, feed: null };

@@ -32,11 +32,11 @@ const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
  * @throws AppError `CATALOGUE_UNREACHABLE`
  */
 export async function readEntries(sources: CatalogueSources, only?: Hex): Promise<ReadonlyMap<string, Entry>> {
-  const { place, documents } = sources;
+  const { deployment, documents } = sources;
   const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS);
   const verifiedBefore = verifiedIn.get(documents);
   const verified = new Set(only === undefined ? [] : verifiedBefore);
-  const isSigned = cachingVerifier((entry: Entry) => isEntrySigned(entry, place), verified, verifiedBefore);
+  const isSigned = cachingVerifier((entry: Entry) => isEntrySigned(entry, deployment), verified, verifiedBefore);
   const held = await readFromQuorum(sources, (proxy) => entriesAt(proxy, only, isSigned, timeout));
   verifiedIn.set(documents, verified);
 

@@ -44,9 +44,9 @@ export interface KnownListing {
  * Reads one version of a listing, by default the newest. An ended listing is returned too, with `ended` set in its newest version.
  * @throws AppError `LISTING_UNKNOWN`, `LISTING_NEEDS_LINK`, `LISTING_UNREADABLE`, `CATALOGUE_UNREACHABLE`
  */
-export async function readListing(participant: TradingHome, idOrLink: string, version?: number): Promise<KnownListing> {
+export async function readListing(openHome: TradingHome, idOrLink: string, version?: number): Promise<KnownListing> {
   const name = listingNameIn(idOrLink);
-  const [signed, ...others] = name === null ? [] : await newestCopies(catalogueSources(participant, 0), name.listingId, version);
+  const [signed, ...others] = name === null ? [] : await newestCopies(catalogueSources(openHome, 0), name.listingId, version);
   if (name === null || signed === undefined) throw unknownListing();
 
   const listing = await openListing(signed, name.secret);
@@ -77,7 +77,7 @@ export function unknownListing(): AppError {
 /** Returns each node's copy of one version, by default of the newest. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
   // The nodes usually have the same copy, whose signature is checked once.
-  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.place), new Set());
+  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), new Set());
   const copies = await fromNodes(sources, async (node, signal) => {
     const signed = await node.listing(listingId, version, signal);
     if (signed === null) return [];
@@ -95,7 +95,7 @@ const verifiedIn = new WeakMap<object, ReadonlySet<string>>();
 export async function newestListings(sources: CatalogueSources, whose: 'all' | 'own'): Promise<SignedListing[]> {
   const before = verifiedIn.get(sources.documents);
   const verified = new Set<string>();
-  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.place), verified, before);
+  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), verified, before);
   const copies = await fromNodes(sources, async (node, signal) => {
     const found: SignedListing[] = [];
     let from: Hex | null = `0x${'00'.repeat(32)}`;
@@ -123,10 +123,10 @@ async function fromNodes(
 }
 
 /** Fetches the preview that a listing names. Returns null if it names none. @throws AppError `PREVIEW_MISSING` */
-export async function readListingPreview(participant: TradingHome, { listing, secret }: KnownListing): Promise<Preview | null> {
+export async function readListingPreview(openHome: TradingHome, { listing, secret }: KnownListing): Promise<Preview | null> {
   const { listingId, preview: claim, ended } = listing;
   if (claim === null || ended) return null;
-  const { proxies, retired = [] } = catalogueSources(participant, 0);
+  const { proxies, retired = [] } = catalogueSources(openHome, 0);
   for await (const response of resultsOf([...proxies, ...retired], (node, _, signal) => node.listingPreview(listingId, signal))) {
     const text = 'value' in response ? await openWithLink({ listingId, secret }, 'listing-preview', response.value) : null;
     const preview = text !== null && previewHash(text) === claim.hash ? readPreview(text) : null;
@@ -176,8 +176,8 @@ export function listingEntryView({ listing, owner, secret }: KnownListing): Entr
 /** Returns a feed's working hours, and the columns that combine an interval's readings by another rule (`take`) than the feed's default. */
 export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'takes' | 'hours'> {
   const every = feed?.cadence.every;
-  const takes = columns.slice(1).flatMap(({ title, kind }, place) => {
-    const take = kind === 'text' ? 'last' : feed?.takes?.[place];
+  const takes = columns.slice(1).flatMap(({ title, kind }, index) => {
+    const take = kind === 'text' ? 'last' : feed?.takes?.[index];
     return every && take !== undefined && take !== every.take ? { title, take } : [];
   });
   return { takes, hours: feed?.hours ?? null };

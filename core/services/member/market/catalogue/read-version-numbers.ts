@@ -13,8 +13,8 @@ import { readFromQuorum } from './read-entries.ts';
 
 type VersionNumbers = Map<Hex, number[]>;
 
-export function readVersionNumbers(participant: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
-  return versionNumbersAt(catalogueSources(participant, 0), listingIds);
+export function readVersionNumbers(openHome: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
+  return versionNumbersAt(catalogueSources(openHome, 0), listingIds);
 }
 
 /**
@@ -29,7 +29,7 @@ export async function versionNumbersAt(sources: CatalogueSources, listingIds: re
   const answers = await readFromQuorum({ ...sources, retired: [] }, inTime);
   const complete = [...answers.values()].filter((numbers) => numbers.length === listingIds.length);
   if (complete.length <= sources.proxies.length - sources.quorum) return null;
-  return new Map(listingIds.map((listingId, place) => [listingId, complete.map((numbers) => numbers[place] as number)]));
+  return new Map(listingIds.map((listingId, index) => [listingId, complete.map((numbers) => numbers[index] as number)]));
 }
 
 /** Asks one node, in batches. Returns an empty list if the node is too old to support this request. */

@@ -17,21 +17,21 @@ import { storedListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { ofActiveOwners, readCatalogue } from './entries.ts';
 import { type KnownListing, listingEntryView, newestListings } from './read-listings.ts';
 
 /** How long the app gets a long catalogue from memory, so that typing a search does not query all storage nodes on each keystroke. */
 const CACHE_MS = 50_000;
 
-export function catalogueSearch(member: Member): Handlers['listing.search'] {
-  const { participant } = member;
+export function catalogueSearch(member: MemberContext): Handlers['listing.search'] {
+  const { openHome } = member;
   let cached: { readonly entries: readonly EntryView[]; readonly untilMs: number; readonly own: unknown } | undefined;
   return async (query, { isCommand }) => {
-    const nowMs = participant.clock.nowMs();
-    const own = await storedListings(participant);
+    const nowMs = openHome.clock.nowMs();
+    const own = await storedListings(openHome);
     if (isCommand || cached === undefined || nowMs >= cached.untilMs || cached.own !== own) {
-      const entries = await allEntries(participant);
+      const entries = await allEntries(openHome);
       cached = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + CACHE_MS : 0 };
     }
 
@@ -49,14 +49,14 @@ export function catalogueSearch(member: Member): Handlers['listing.search'] {
   };
 }
 
-async function allEntries(participant: TradingHome): Promise<EntryView[]> {
-  const [plain, signed] = await Promise.all([readCatalogue(participant), newestListings(catalogueSources(participant, 0), 'all')]);
+async function allEntries(openHome: TradingHome): Promise<EntryView[]> {
+  const [plain, signed] = await Promise.all([readCatalogue(openHome), newestListings(catalogueSources(openHome, 0), 'all')]);
   const listed: KnownListing[] = [];
   for (const each of signed) {
     const listing = each.ended ? null : await openListing(each, null);
     if (listing !== null) listed.push({ listing, owner: each.owner, secret: null });
   }
-  const priced = (await ofActiveOwners(participant, listed)).map(listingEntryView);
+  const priced = (await ofActiveOwners(openHome, listed)).map(listingEntryView);
   const taken = new Set(priced.map(({ owner, datasetId }) => `${owner} ${datasetId}`));
   const others = plain.filter(({ owner, datasetId }) => !taken.has(`${owner} ${datasetId}`));
   const entries = [...priced, ...others.map((entry) => ({ ...entry, terms: termsView(entry.terms), priced: null }))];

@@ -18,9 +18,9 @@ const thumbnails = memoizedByKey<Thumbnail | null>(500);
  * It prefers the first column whose values vary, because a flat line says little.
  * @throws AppError `PREVIEW_MISSING`
  */
-export function thumbnailOf(participant: TradingHome, { listingId, version }: RequestOf<'listing.thumbnail'>): Promise<Thumbnail | null> {
-  return thumbnails(participant, `${listingId} ${version}`, async () => {
-    const preview = await readListingPreview(participant, await readListing(participant, listingId, version));
+export function thumbnailOf(openHome: TradingHome, { listingId, version }: RequestOf<'listing.thumbnail'>): Promise<Thumbnail | null> {
+  return thumbnails(openHome, `${listingId} ${version}`, async () => {
+    const preview = await readListingPreview(openHome, await readListing(openHome, listingId, version));
     if (preview === null) return null;
     const charts = describePreview(preview).columns.map(
       ({ title, unit, runs }): Thumbnail => ({

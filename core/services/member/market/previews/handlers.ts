@@ -18,7 +18,7 @@ import { unknownOffer } from '../../history/trades/offer-views.ts';
 import { memoizedByKey } from '../../home/memo.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { planPreview } from '../../selling/offers/preview-plan.ts';
-import { type Handlers, isOwn, type Member } from '../../work/member.ts';
+import { type Handlers, isOwn, type MemberContext } from '../../work/member.ts';
 import { judgesKnowing, nodesKnowing } from '../rule-support.ts';
 import { fetchPreview, ownPreview } from './previews.ts';
 import { describePreview, ownPreviewView } from './views.ts';
@@ -27,42 +27,42 @@ import { describePreview, ownPreviewView } from './views.ts';
 const JUDGES_CACHE_MS = 10_000;
 const judgesCache = memoizedByKey<Awaited<ReturnType<typeof judgesKnowing>>>(1);
 
-export function previewHandlers(member: Member): Handlers<keyof typeof previewOperations> {
-  const { participant } = member;
+export function previewHandlers(member: MemberContext): Handlers<keyof typeof previewOperations> {
+  const { openHome } = member;
   return {
     'offer.preview': (query) => offerPreview(member, query),
-    'offer.planPreview': (query) => planPreview(participant, query),
+    'offer.planPreview': (query) => planPreview(openHome, query),
     'offer.updatesNeeded': async () => {
-      const market = participant.network.contracts.tradeMarket;
+      const market = openHome.network.contracts.tradeMarket;
       if (market === undefined) return { storageNodes: [], judges: [] };
       const [nodes, judges] = await Promise.all([
-        nodesKnowing(participant, nodeRules.rules),
-        judgesKnowing(participant.pkg.listed(), judgeRules.rules, market),
+        nodesKnowing(openHome, nodeRules.rules),
+        judgesKnowing(openHome.pkg.listed(), judgeRules.rules, market),
       ]);
       return { storageNodes: nodes.outdated, judges: judges.outdated };
     },
   };
 }
 
-async function offerPreview(member: Member, query: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
-  const { participant } = member;
-  const offer = await participant.trade.offer(BigInt(query.offerId));
+async function offerPreview(member: MemberContext, query: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
+  const { openHome } = member;
+  const offer = await openHome.trade.offer(BigInt(query.offerId));
   if (offer === null) throw unknownOffer(query.offerId);
-  const { words, answer } = await participant.trade.offerWords(offer.offerId);
+  const { words, answer } = await openHome.trade.publishedOffer(offer.offerId);
   const described = describedHash(answer, words);
-  if (query.described === undefined) await requireOfferAsRead(participant, query.offerId, described);
+  if (query.described === undefined) await requireOfferAsRead(openHome, query.offerId, described);
   else if (query.described !== described) throw offerChanged();
-  const preview = await previewFor(participant, offer, requireClaim(words));
+  const preview = await previewFor(openHome, offer, requireClaim(words));
 
-  const key = `${offer.market} ${Math.floor(participant.clock.nowMs() / JUDGES_CACHE_MS)}`;
-  const askJudges = async () => judgesKnowing(await participant.pkg.current(), [PREVIEW_RULE], offer.market);
-  const { isMajority, outdated, silent } = await judgesCache(participant, key, askJudges);
+  const key = `${offer.market} ${Math.floor(openHome.clock.nowMs() / JUDGES_CACHE_MS)}`;
+  const askJudges = async () => judgesKnowing(await openHome.pkg.current(), [PREVIEW_RULE], offer.market);
+  const { isMajority, outdated, silent } = await judgesCache(openHome, key, askJudges);
   return { preview, described: isOwn(member, offer.buyer) ? described : null, isChecked: isMajority, judges: { outdated, silent } };
 }
 
 /** Returns the preview's level and hash from an offer's description. @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */
-function requireClaim(words: string): PreviewClaim {
-  const claim = claimIn(words);
+function requireClaim(description: string): PreviewClaim {
+  const claim = claimIn(description);
   if (claim === null)
     throw new AppError('PREVIEW_NONE', {
       what: 'The owner gave this offer no preview.',
@@ -78,11 +78,11 @@ function requireClaim(words: string): PreviewClaim {
 }
 
 /** Returns an offer's preview. The buyer fetches it from the storage nodes, and the owner computes it from the dataset. */
-async function previewFor(participant: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
-  const own = (account: Hex) => participant.pseudonyms.find(({ address }) => address === account);
+async function previewFor(openHome: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
+  const own = (account: Hex) => openHome.pseudonyms.find(({ address }) => address === account);
   const buyer = own(offer.buyer);
-  if (buyer !== undefined) return describePreview(await fetchPreview(participant, offer, buyer.index, claim));
-  if (own(offer.owner) !== undefined) return ownPreviewView(await ownPreview(participant, offer.datasetId, claim.level));
+  if (buyer !== undefined) return describePreview(await fetchPreview(openHome, offer, buyer.index, claim));
+  if (own(offer.owner) !== undefined) return ownPreviewView(await ownPreview(openHome, offer.datasetId, claim.level));
   throw new AppError('OFFER_NOT_YOURS', {
     what: "The offer was made for another buyer's request.",
     consequence: 'Only that buyer can see its preview.',

@@ -38,11 +38,11 @@ export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Prom
 }
 
 /** Records that a preview was sent, if the offer's description names one. */
-export async function savePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
-  const claim = bindingClaimIn(words);
-  const levels = await levelsSent(participant, datasetId);
+export async function savePreviewSent(openHome: LocalHome, datasetId: Hex, description: string): Promise<void> {
+  const claim = bindingClaimIn(description);
+  const levels = await levelsSent(openHome, datasetId);
   if (claim === null || levels.includes(claim.level)) return;
-  await participant.documents.save(previewSentDocument(datasetId), { version: 1, levels: [...levels, claim.level] });
+  await openHome.documents.save(previewSentDocument(datasetId), { version: 1, levels: [...levels, claim.level] });
 }
 
 /** Previews are cached, because they never change and a window asks for them again after each event. */
@@ -50,21 +50,21 @@ const ownPreviews = memoizedByKey<string>(16);
 const fetchedPreviews = memoizedByKey<Preview>(64);
 
 /** Returns the preview of one of the owner's datasets, as canonical JSON. */
-export async function ownPreview(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<string> {
-  const dataset = await requireDataset(participant, datasetId);
-  return ownPreviews(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
+export async function ownPreview(openHome: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<string> {
+  const dataset = await requireDataset(openHome, datasetId);
+  return ownPreviews(openHome, `${datasetId} ${level}`, async () => (await openHome.tables).preview(dataset, level, {}));
 }
 
 /** Returns the preview that a part (a cut of the dataset) would have, before that part exists. Only the salt will differ. */
-export function plannedPreview(participant: LocalHome, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
-  return ownPreviews(participant, JSON.stringify([datasetId, cut, level]), async () =>
-    (await participant.tables).cutPreview(datasetId, cut, level),
+export function plannedPreview(openHome: LocalHome, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
+  return ownPreviews(openHome, JSON.stringify([datasetId, cut, level]), async () =>
+    (await openHome.tables).cutPreview(datasetId, cut, level),
   );
 }
 
 /** Returns the level and hash with which an offer's description names its preview. */
-export async function claimOf(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<PreviewClaim> {
-  return { version: PREVIEW_VERSION, level, hash: previewHash(await ownPreview(participant, datasetId, level)) };
+export async function claimOf(openHome: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<PreviewClaim> {
+  return { version: PREVIEW_VERSION, level, hash: previewHash(await ownPreview(openHome, datasetId, level)) };
 }
 
 /**
@@ -92,8 +92,8 @@ export function otherPreviewError(sale: SaleWork): AppError {
 }
 
 /** Refuses a preview that no storage node can keep, before the work on the offer begins. @throws AppError `PREVIEW_NEEDS_UPDATE` */
-export async function requirePreviewNodes(participant: TradingHome, market: Hex): Promise<void> {
-  const { knowing, outdated, silent } = await nodesKnowing(participant, [PREVIEW_RULE], market);
+export async function requirePreviewNodes(openHome: TradingHome, market: Hex): Promise<void> {
+  const { knowing, outdated, silent } = await nodesKnowing(openHome, [PREVIEW_RULE], market);
   if (knowing.length + silent.length === 0) throw nodesOutdated(outdated);
 }
 
@@ -109,17 +109,17 @@ function nodesOutdated(numbers: readonly number[]): AppError {
  * Encrypts an offer's preview for the buyer, and uploads it to the storage nodes.
  * One node is enough, because the buyer can verify the preview by its hash.
  */
-export async function leavePreview(participant: TradingHome, work: SaleWork, request: TradeRequest, words: string): Promise<void> {
-  const claim = bindingClaimIn(words);
+export async function uploadPreview(openHome: TradingHome, work: SaleWork, request: TradeRequest, description: string): Promise<void> {
+  const claim = bindingClaimIn(description);
   if (claim === null) return;
   const offerId = BigInt(work.offerId);
-  const buyer = await participant.chain.entity(request.buyer);
+  const buyer = await openHome.chain.entity(request.buyer);
   assert(buyer !== null, 'the buyer of a request must be enrolled');
-  const text = await ownPreview(participant, work.datasetId, claim.level);
-  const box = await sealBox(participant.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
-  await savePreviewSent(participant, work.datasetId, words);
+  const text = await ownPreview(openHome, work.datasetId, claim.level);
+  const box = await sealBox(openHome.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
+  await savePreviewSent(openHome, work.datasetId, description);
 
-  const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
+  const nodes = tradeTools(openHome, {}, request.market).proxies(openHome.keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];
   const isMajority = (stored: number) => 2 * stored > nodes.length;
   for await (const response of resultsOf(nodes, (node) => node.putPreview(offerId, claim.hash, box), isMajority))
@@ -129,14 +129,14 @@ export async function leavePreview(participant: TradingHome, work: SaleWork, req
 }
 
 /** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, a node's error */
-export function fetchPreview(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+export function fetchPreview(openHome: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const key = JSON.stringify([String(offer.offerId), claim]);
-  return fetchedPreviews(participant, key, () => fromNodes(participant, offer, pseudonymIndex, claim));
+  return fetchedPreviews(openHome, key, () => fromNodes(openHome, offer, pseudonymIndex, claim));
 }
 
-async function fromNodes(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
-  const keys = participant.keysOf(pseudonymIndex);
-  const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
+async function fromNodes(openHome: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+  const keys = openHome.keysOf(pseudonymIndex);
+  const nodes = tradeTools(openHome, {}, offer.market).proxies(keys);
   const failures: AppError[] = [];
   for await (const response of resultsOf(nodes, (node, _, signal) => node.preview(offer.offerId, signal))) {
     if ('failure' in response) {
@@ -164,8 +164,8 @@ async function fromNodes(participant: TradingHome, offer: TradeOffer, pseudonymI
 }
 
 /** Whether received data gives the preview that its offer names. Data without a binding preview passes. */
-export async function isAsPreviewed(participant: LocalHome, offerId: string, words: string, signal?: AbortSignal): Promise<boolean> {
-  const claim = bindingClaimIn(words);
+export async function isAsPreviewed(openHome: LocalHome, offerId: string, description: string, signal?: AbortSignal): Promise<boolean> {
+  const claim = bindingClaimIn(description);
   if (claim === null) return true;
-  return previewHash(await (await participant.tables).receivedPreview(offerId, claim.level, signal ? { signal } : {})) === claim.hash;
+  return previewHash(await (await openHome.tables).receivedPreview(offerId, claim.level, signal ? { signal } : {})) === claim.hash;
 }

@@ -47,14 +47,14 @@ export function ownPreviewView(text: string): PreviewView {
 }
 
 /** A preview with the origin of each column, by which the columns of different previews are matched. */
-export interface PlacedPreview {
+export interface PreviewWithSources {
   readonly preview: PreviewView;
   /** The title that each column has in the imported file. Null for the time column. */
   readonly sources: readonly (string | null)[];
 }
 
 /** Adds to a preview the runs and sample rows that other previews show of its columns. */
-export function joinPreviews({ preview, sources }: PlacedPreview, others: readonly PlacedPreview[]): PreviewView {
+export function joinPreviews({ preview, sources }: PreviewWithSources, others: readonly PreviewWithSources[]): PreviewView {
   const columns = preview.columns.map((column, position) => {
     // Without times, the runs of different previews cannot be placed on one axis.
     if (column.runs === null || preview.first === null) return column;

@@ -12,7 +12,7 @@ import type { IndexedRequest } from '../../../../sharing/chain-index.ts';
 import { similarPrices } from '../../../../sharing/trade/similar-prices.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { checkedWords } from './published-requests.ts';
+import { verifiedRequirement } from './published-requests.ts';
 
 type PastRequests = ResponseOf<'market.requests'>;
 
@@ -24,29 +24,29 @@ const latest = memoized<PastRequests>();
  * Returns one page of earlier requests.
  * A request whose description does not match its recorded hash is left out of the page, but still counts in `total`.
  */
-export async function pastRequests(participant: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
-  const { index } = participant;
+export async function pastRequests(openHome: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
+  const { index } = openHome;
   const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parseUnchecked(words)));
   const found = search ? pageOf((await index.requests({})).items.filter(isMatch), page) : await index.requests({}, page);
   const items: PastRequests['items'] = [];
   for (const request of found.items) {
     const { requestId, price } = request;
-    const words = await checkedWords(request);
+    const words = await verifiedRequirement(request);
     if (words !== null) items.push({ requestId, words, price: String(price), paid: (await index.offerCounts({ requestId })).paid ?? 0 });
   }
   return { items, total: found.total };
 }
 
-function parseUnchecked(words: string): Requirement | null {
-  const read = parseRequirement(tryParseJson(words));
+function parseUnchecked(description: string): Requirement | null {
+  const read = parseRequirement(tryParseJson(description));
   return 'requirement' in read ? read.requirement : null;
 }
 
-export async function pastPrices(participant: ReadingHome, words: Requirement): Promise<ResponseOf<'market.prices'>> {
+export async function pastPrices(openHome: ReadingHome, requirement: Requirement): Promise<ResponseOf<'market.prices'>> {
   // This read brings the index up to date, and with it the change counters on which the cache below depends.
-  await participant.trade.blockSeconds();
-  const { items } = await latest(participant, [revisionsOf(participant).all], () => pastRequests(participant, { limit: PRICED_REQUESTS }));
-  const prices = similarPrices(words, items).map(String);
+  await openHome.trade.blockSeconds();
+  const { items } = await latest(openHome, [revisionsOf(openHome).all], () => pastRequests(openHome, { limit: PRICED_REQUESTS }));
+  const prices = similarPrices(requirement, items).map(String);
   const low = prices[0];
   const median = prices[Math.floor((prices.length - 1) / 2)];
   const high = prices.at(-1);

@@ -24,15 +24,15 @@ export interface KnownRequest {
   readonly requirement: Requirement;
 }
 type PublishedRequest = TradeRequest & { readonly words: string };
-export type RequestWithWords = KnownRequest & { readonly request: PublishedRequest };
+export type RequestWithDescription = KnownRequest & { readonly request: PublishedRequest };
 
 /**
  * Reads a request. It also works offline, so an owner can still check data against the request and make proofs.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE`
  */
-export async function requirePublishedRequest(participant: ReadingHome, requestId: Hex): Promise<RequestWithWords> {
-  const request = await publishedRequest(participant, requestId);
-  const requirement = await checkedWords(request);
+export async function requirePublishedRequest(openHome: ReadingHome, requestId: Hex): Promise<RequestWithDescription> {
+  const request = await publishedRequest(openHome, requestId);
+  const requirement = await verifiedRequirement(request);
   if (requirement !== null) return { request, requirement };
   const what = 'The text of this request does not match its recorded conditions.';
   const consequence = 'Nothing was proved, offered or sent for it.';
@@ -44,11 +44,11 @@ export async function requirePublishedRequest(participant: ReadingHome, requestI
  * Like {@link requirePublishedRequest}, but for a purchase whose data has arrived.
  * Falls back to the buyer's own record, because a network that was restored from a backup may have lost the request.
  */
-export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<RequestWithWords> {
-  return requirePublishedRequest(participant, requestId).catch(async (error: unknown) => {
-    const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId)) : undefined;
+export function requestOfPurchase(openHome: ReadingHome, requestId: Hex): Promise<RequestWithDescription> {
+  return requirePublishedRequest(openHome, requestId).catch(async (error: unknown) => {
+    const work = isAppError(error) ? await openHome.documents.load(requestDocument(requestId)) : undefined;
     if (work === undefined) throw error;
-    return { request: await asPublished(work, marketOfRequest(participant, work) ?? noContract), requirement: requirementOf(work) };
+    return { request: await asPublished(work, marketOfRequest(openHome, work) ?? noContract), requirement: requirementOf(work) };
   });
 }
 
@@ -56,8 +56,8 @@ export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Pro
  * Finds a request.
  * It tries the current index, the stored index, the copies that earlier releases saved, and, while offline, the buyer's own records.
  */
-async function publishedRequest(participant: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
-  const { trade } = participant;
+async function publishedRequest(openHome: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
+  const { trade } = openHome;
   let outage: AppError | undefined;
   const noteOutage = (error: unknown) => {
     if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -66,13 +66,13 @@ async function publishedRequest(participant: ReadingHome, requestId: Hex): Promi
   };
   const read = async () => {
     const request = await trade.request(requestId);
-    return request && { ...request, words: await trade.requestWords(requestId) };
+    return request && { ...request, words: await trade.requestDescription(requestId) };
   };
 
   let found = await read().catch(noteOutage);
-  if (outage !== undefined) found = await participant.index.reading(read, { orOld: true }).catch(noteOutage);
-  found ??= await copiedRequest(participant, requestId);
-  if (outage !== undefined) found ??= await ownRequest(participant, requestId);
+  if (outage !== undefined) found = await openHome.index.reading(read, { orOld: true }).catch(noteOutage);
+  found ??= await copiedRequest(openHome, requestId);
+  if (outage !== undefined) found ??= await ownRequest(openHome, requestId);
   if (found !== null) return found;
   if (outage !== undefined) throw outage;
   const what = say`There is no ${say`request`} ${requestId}.`;
@@ -84,10 +84,10 @@ async function publishedRequest(participant: ReadingHome, requestId: Hex): Promi
  * Reads a request from the buyer's own record.
  * A home that was restored from a backup has no index, but must still be able to save bought data offline.
  */
-async function ownRequest(participant: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
-  const work = await participant.documents.load(requestDocument(requestId));
+async function ownRequest(openHome: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
+  const work = await openHome.documents.load(requestDocument(requestId));
   if (work?.state !== 'published') return null;
-  const market = marketOfRequest(participant, work);
+  const market = marketOfRequest(openHome, work);
   return market === undefined ? null : asPublished(work, market);
 }
 
@@ -115,7 +115,7 @@ const checked = new Map<string, Requirement | null>();
 const CHECKED_MAX = 5000;
 
 /** Returns the conditions of a request, or null if its description does not match its hash. */
-export async function checkedWords({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
+export async function verifiedRequirement({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
   const key = `${requirementHash} ${words}`;
   const known = checked.get(key);
   if (known !== undefined) return known;
@@ -139,7 +139,10 @@ export async function checkedOpen({ index }: ReadingHome, open: readonly Indexed
   if (open.length === 0) return [];
   const hash = await loadPoseidon();
   const passed = new Set(
-    await index.withMatchingWords(open, ({ words, requirementHash }) => readPublishedRequirement(words, requirementHash, hash) !== null),
+    await index.withMatchingDescription(
+      open,
+      ({ words, requirementHash }) => readPublishedRequirement(words, requirementHash, hash) !== null,
+    ),
   );
   return open.map((request) => ({ request, requirement: passed.has(request) ? requirementOf(request) : null }));
 }

@@ -24,25 +24,24 @@ const copySchema = z.strictObject({
 });
 const requestCopyDocument = documentFamily('seen-request-', copySchema);
 
-export async function copiedRequest(participant: LocalHome, requestId: Hex) {
-  const copy = await participant.record(requestCopyDocument(requestId));
+export async function copiedRequest(openHome: LocalHome, requestId: Hex) {
+  const copy = await openHome.record(requestCopyDocument(requestId));
   return copy === undefined ? null : { ...copy, requestId };
 }
 
-export async function copiedRequests(participant: LocalHome) {
+export async function copiedRequests(openHome: LocalHome) {
   const copies = [];
-  for (const requestId of await hexIdsIn(participant.documents, requestCopyDocument))
-    copies.push(await copiedRequest(participant, requestId));
+  for (const requestId of await hexIdsIn(openHome.documents, requestCopyDocument)) copies.push(await copiedRequest(openHome, requestId));
   return copies.filter((copy) => copy !== null);
 }
 
 /** Removes the copies of all requests that the index has. @throws AppError `CHAIN_UNREACHABLE` */
-export function removeCopies(participant: ReadingHome, signal: AbortSignal): Promise<void> {
-  return participant.index.reading(async () => {
-    for (const requestId of await hexIdsIn(participant.documents, requestCopyDocument)) {
+export function removeCopies(openHome: ReadingHome, signal: AbortSignal): Promise<void> {
+  return openHome.index.reading(async () => {
+    for (const requestId of await hexIdsIn(openHome.documents, requestCopyDocument)) {
       if (signal.aborted) return;
-      if ((await participant.trade.request(requestId)) !== null)
-        await ifWritable(() => participant.documents.remove(requestCopyDocument(requestId)));
+      if ((await openHome.trade.request(requestId)) !== null)
+        await ifWritable(() => openHome.documents.remove(requestCopyDocument(requestId)));
     }
   });
 }

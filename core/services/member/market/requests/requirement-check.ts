@@ -9,10 +9,10 @@ import { UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../../proofs/conditions/example.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { impossibleRequirement } from '../../../../sharing/trade/request-workflow.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
-export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
+export async function requirementProblem({ random }: Pick<OpenHome, 'random'>, requirement: Requirement): Promise<AppError | null> {
   try {
     return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
   } catch (error) {

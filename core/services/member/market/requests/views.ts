@@ -9,13 +9,13 @@ import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { isPast } from '../../../../sharing/terms.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { orStoredIndex } from '../../home/stored-index.ts';
-import { isOwn, type Member, secondsView, whileOnline } from '../../work/member.ts';
-import { type CheckedRequest, type RequestWithWords, requirePublishedRequest } from './published-requests.ts';
+import { isOwn, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
+import { type CheckedRequest, type RequestWithDescription, requirePublishedRequest } from './published-requests.ts';
 
 /** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */
-export async function loadPublishedRequest({ participant }: Member, requestId: Hex): Promise<RequestWithWords | undefined> {
+export async function loadPublishedRequest({ openHome }: MemberContext, requestId: Hex): Promise<RequestWithDescription | undefined> {
   try {
-    return await requirePublishedRequest(participant, requestId);
+    return await requirePublishedRequest(openHome, requestId);
   } catch (error) {
     if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
     throw error;
@@ -23,17 +23,17 @@ export async function loadPublishedRequest({ participant }: Member, requestId: H
 }
 
 /** Returns the chain's time or the local time, whichever is later. */
-export async function timeNow({ participant }: Member): Promise<bigint> {
-  const chainTime = await whileOnline(() => participant.trade.timeSeconds(), 0n);
-  return BigInt(Math.max(Number(chainTime), Math.floor(participant.clock.nowMs() / 1000)));
+export async function timeNow({ openHome }: MemberContext): Promise<bigint> {
+  const chainTime = await whileOnline(() => openHome.trade.timeSeconds(), 0n);
+  return BigInt(Math.max(Number(chainTime), Math.floor(openHome.clock.nowMs() / 1000)));
 }
 
 export async function publishedRequestView(
-  member: Member,
+  member: MemberContext,
   { request, requirement }: CheckedRequest,
   now: bigint,
 ): Promise<RequirementView> {
-  const { participant } = member;
+  const { openHome } = member;
   const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash, market } = request;
   const isOver = isPast(deadline, now);
   return {
@@ -41,7 +41,7 @@ export async function publishedRequestView(
     state: isOver ? 'closed' : 'open',
     mine: isOwn(member, buyer),
     closable: !isOver && isOwn(member, buyer),
-    marketClosed: isEarlierMarket(participant.network, market),
+    marketClosed: isEarlierMarket(openHome.network, market),
     publisher: buyer,
     words: requirement,
     terms: {
@@ -54,11 +54,11 @@ export async function publishedRequestView(
     escrow: '0',
     requirementHash: String(requirementHash),
     publishedInBlock: null,
-    offers: await whileOnline(() => orStoredIndex(participant, () => offerCount(member, requestId)), 0),
+    offers: await whileOnline(() => orStoredIndex(openHome, () => offerCount(member, requestId)), 0),
     obstacle: null,
   };
 }
 
-export async function offerCount({ participant }: Member, requestId: Hex): Promise<number> {
-  return (await participant.index.offers({ requestId }, { limit: 0 })).total;
+export async function offerCount({ openHome }: MemberContext, requestId: Hex): Promise<number> {
+  return (await openHome.index.offers({ requestId }, { limit: 0 })).total;
 }

@@ -48,8 +48,8 @@ export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
 export const invitationDocument = documentFamily('invitation-', invitationRecordSchema);
 
 /** Newest first. */
-export async function invitationRecords(participant: LocalHome): Promise<InvitationRecord[]> {
-  const records = await participant.records(invitationDocument);
+export async function invitationRecords(openHome: LocalHome): Promise<InvitationRecord[]> {
+  const records = await openHome.records(invitationDocument);
   return records.toSorted((left, right) => right.number - left.number);
 }
 
@@ -62,11 +62,11 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
 export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => audience === 'vouched' && !isEnded;
 
 /** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
-export async function readersOf(participant: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
+export async function readersOf(openHome: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
   if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
   // For a feed, never promise that there are only two readers, because the storage nodes could hide a version that names further partners.
   const shown = audience === 'two' && share.kind === 'feed' ? 'several' : audience;
-  return sealedReaders(shown, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
+  return sealedReaders(shown, 'partner', (await privateLabel(openHome, share.owner)) ?? say`the owner`);
 }
 
 /**
@@ -75,8 +75,8 @@ export async function readersOf(participant: LocalHome, { share, audience }: Inv
  */
 const indexes = new WeakMap<readonly InvitationRecord[], Map<Hex | null, InvitationRecord[]>>();
 
-async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
-  const records = await participant.records(invitationDocument);
+async function recordFor(openHome: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
+  const records = await openHome.records(invitationDocument);
   const index = indexes.get(records) ?? Map.groupBy(records, ({ askedWith }) => askedWith);
   indexes.set(records, index);
   return index.get(id)?.[0];
@@ -88,8 +88,8 @@ const listingSets = new WeakMap<readonly InvitationRecord[], ReadonlySet<Hex>>()
  * Returns the listing ids of all stored invitations.
  * The result is cached, because a maker's program needs it for each customer in every polling round.
  */
-export async function acceptedListings(participant: LocalHome): Promise<ReadonlySet<Hex>> {
-  const records = await participant.records(invitationDocument);
+export async function acceptedListings(openHome: LocalHome): Promise<ReadonlySet<Hex>> {
+  const records = await openHome.records(invitationDocument);
   const listings = listingSets.get(records) ?? new Set(records.map(({ share }) => share.listingId));
   listingSets.set(records, listings);
   return listings;
@@ -98,24 +98,24 @@ export async function acceptedListings(participant: LocalHome): Promise<Readonly
 /**
  * Returns whom the owner has confirmed for the share behind this order or subscription. Returns undefined if no invitation has created it.
  */
-export async function confirmationFor(participant: LocalHome, id: Hex): Promise<Confirmation | undefined> {
-  const record = await recordFor(participant, id);
+export async function confirmationFor(openHome: LocalHome, id: Hex): Promise<Confirmation | undefined> {
+  const record = await recordFor(openHome, id);
   return record && confirmationOf(record);
 }
 
 /** Returns who can read the share behind this order or subscription. Returns null if no stored invitation has created it. */
-export async function readersFor(participant: LocalHome, id: Hex, { partnersOnly, price }: Listing): Promise<ShareReadersView | null> {
-  const record = partnersOnly ? await recordFor(participant, id) : undefined;
-  return record === undefined ? null : readersOf(participant, record, price);
+export async function readersFor(openHome: LocalHome, id: Hex, { partnersOnly, price }: Listing): Promise<ShareReadersView | null> {
+  const record = partnersOnly ? await recordFor(openHome, id) : undefined;
+  return record === undefined ? null : readersOf(openHome, record, price);
 }
 
 /**
  * Returns the proof of invitation that a request for a shared listing must carry, or undefined if the listing is not a share or the home
  * has no invitation to it.
  */
-export async function claimFor(participant: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {
+export async function claimFor(openHome: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {
   if (!listing.partnersOnly) return undefined;
-  const share = (await invitationRecords(participant)).find((record) => record.share.listingId === listing.listingId)?.share;
+  const share = (await invitationRecords(openHome)).find((record) => record.share.listingId === listing.listingId)?.share;
   if (share === undefined) return undefined;
   const { shareId, key, mandate } = share;
   const claim = shareClaim(shareId, key, buyer.address, mandate?.delegate === buyer.address ? mandate.signature : undefined);

@@ -11,7 +11,7 @@ import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { ownerLimits } from '../../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { feeReserve } from '../../membership/delegates/payments.ts';
 
 /** One advance pays for this many periods of a free feed. */
@@ -23,16 +23,11 @@ export interface Shortage {
 }
 
 /** Says why one side cannot pay its part of the next delivery, or returns null. Balances are public, so either side can ask. */
-export async function shortageOf(
-  participant: Participant,
-  side: 'owner' | 'partner',
-  account: Hex,
-  price: string,
-): Promise<Shortage | null> {
+export async function shortageOf(openHome: OpenHome, side: 'owner' | 'partner', account: Hex, price: string): Promise<Shortage | null> {
   const needed = side === 'owner' ? depositOf({ price: chainPrice(price) }) : chainPrice(price);
-  const isOwnChain = participant.network.chain.genesisHash !== null;
-  const fee = isOwnChain ? 0n : await feeReserve(participant);
-  const [{ coins, credit } = { coins: 0n, credit: 0n }] = await participant.balances([account]);
+  const isOwnChain = openHome.network.chain.genesisHash !== null;
+  const fee = isOwnChain ? 0n : await feeReserve(openHome);
+  const [{ coins, credit } = { coins: 0n, credit: 0n }] = await openHome.balances([account]);
   if (coins >= fee && coins + credit >= needed + fee) return null;
 
   const who = side === 'owner' ? say`The owner's account ${account}` : say`The partner's account ${account}`;
@@ -48,29 +43,29 @@ export async function shortageOf(
  * Checks the owner's coins, and advances the price of a free share. Call this before making offers to a partner.
  * @throws AppError `CHAIN_INSUFFICIENT_FUNDS` if the owner cannot pay for an offer
  */
-export async function fundShare(participant: Participant, listing: StoredListing, buyer: Hex, price: string): Promise<void> {
-  const { address } = participant.keysOf(listing.pseudonymIndex).account;
-  const shortage = await shortageOf(participant, 'owner', address, price);
+export async function fundShare(openHome: OpenHome, listing: StoredListing, buyer: Hex, price: string): Promise<void> {
+  const { address } = openHome.keysOf(listing.pseudonymIndex).account;
+  const shortage = await shortageOf(openHome, 'owner', address, price);
   if (shortage !== null) {
     const sentences = { ...shortage, consequence: 'The partner gets no data until the coins have arrived.' };
     throw new AppError('CHAIN_INSUFFICIENT_FUNDS', sentences, { data: { account: address } });
   }
-  if (price === '0') await advancePrice(participant, listing, buyer);
+  if (price === '0') await advancePrice(openHome, listing, buyer);
 }
 
 /**
  * Sends the minimum price to a partner who lacks it. The owner gets it back when the partner pays.
  * Does nothing if the owner cannot afford it, and the offer is then made anyway.
  */
-async function advancePrice(participant: Participant, listing: StoredListing, buyer: Hex): Promise<void> {
-  const { account } = participant.keysOf(listing.pseudonymIndex);
+async function advancePrice(openHome: OpenHome, listing: StoredListing, buyer: Hex): Promise<void> {
+  const { account } = openHome.keysOf(listing.pseudonymIndex);
   const least = chainPrice(0n);
   // The partner needs enough for the maximum number of open offers, because other offers may be waiting for the same coins.
-  if ((await participant.coins(buyer)) >= least * BigInt(ownerLimits.open)) return;
+  if ((await openHome.coins(buyer)) >= least * BigInt(ownerLimits.open)) return;
   const value = newestListing(listing).feed === null ? least : COVERED_PERIODS * least;
-  const coins = await participant.coins(account.address);
-  if (coins + (await participant.credit(account.address)) < value + depositOf({ price: least })) return;
+  const coins = await openHome.coins(account.address);
+  if (coins + (await openHome.credit(account.address)) < value + depositOf({ price: least })) return;
   // Withdraw first if necessary, because earlier advances have come back as a balance on the market.
-  if (coins < value) await participant.withdraw(account, account.address);
-  await participant.outbox.performAgain(`cover-${buyer.slice(2)}`, account, { method: 'transfer', to: buyer, value });
+  if (coins < value) await openHome.withdraw(account, account.address);
+  await openHome.outbox.performAgain(`cover-${buyer.slice(2)}`, account, { method: 'transfer', to: buyer, value });
 }

@@ -9,14 +9,15 @@ import { titleList } from '../../../../dataset/table/cut-plan.ts';
 import type { Requirement, RequirementSlot } from '../../../../proofs/conditions/words.ts';
 import { shareError } from './lookup.ts';
 
-const isLeast = ({ kind, claims }: RequirementSlot) => kind === 'time' && isDeepStrictEqual(claims, [{ fact: 'values', atLeast: '1' }]);
+const isDefaultCondition = ({ kind, claims }: RequirementSlot) =>
+  kind === 'time' && isDeepStrictEqual(claims, [{ fact: 'values', atLeast: '1' }]);
 
 /**
  * Returns a warning that names the columns with conditions beyond the default.
  * Returns null if there are none, apart from those that `before` already has.
  */
 export function newPublicConditions({ slots }: Requirement, before?: Requirement): Sentence | null {
-  const added = slots.filter((slot) => !isLeast(slot) && !before?.slots.some((known) => isDeepStrictEqual(known, slot)));
+  const added = slots.filter((slot) => !isDefaultCondition(slot) && !before?.slots.some((known) => isDeepStrictEqual(known, slot)));
   if (added.length === 0) return null;
   const titles = titleList(added.map(({ asks }) => asks));
   return say`Conditions are not sealed. Every member can see those on these columns, with their names, units and bounds: ${titles}.`;

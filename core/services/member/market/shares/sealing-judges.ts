@@ -15,8 +15,8 @@ import { judgesKnowing } from '../rule-support.ts';
  * A new share needs it only `eventually`, so judges that do not answer do not prevent it.
  * @throws AppError `SHARE_NEEDS_UPDATE`, `JUDGES_CANNOT_CHECK`
  */
-export async function requireSealingJudges(participant: TradingHome, market: Hex, when: 'now' | 'eventually'): Promise<void> {
-  const { isMajority, needsUpdate, outdated } = await judgesKnowing(await participant.pkg.current(), [SEALED_RULE], market);
+export async function requireSealingJudges(openHome: TradingHome, market: Hex, when: 'now' | 'eventually'): Promise<void> {
+  const { isMajority, needsUpdate, outdated } = await judgesKnowing(await openHome.pkg.current(), [SEALED_RULE], market);
   if (needsUpdate)
     throw new AppError('SHARE_NEEDS_UPDATE', {
       what: say`The network needs an update for sealed shares. These authorities do not support them: ${outdated.join(', ')}.`,

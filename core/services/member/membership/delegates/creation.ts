@@ -3,7 +3,7 @@
  * First `grantDelegate` runs in the member's home, and returns a *grant* with the delegate's secret seed.
  * Then `createDelegateHome` builds the new home from that grant. The two steps may run in different processes, and both are safe to repeat.
  */
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { type DelegateGrant, grantOf } from './grant.ts';
 import { type NewDelegate, reserveDelegate, startDelegate, withMutex } from './maintenance.ts';
 
@@ -11,10 +11,10 @@ export { createDelegateHome, type DelegateGrant, delegateGrantSchema } from './g
 export { keepOnly } from './own-work.ts';
 
 /** Enrols and funds a delegate, and returns its secret grant. The same name gives the same delegate until that one is ended. */
-export function grantDelegate({ participant, closing, changed }: Member, wanted: NewDelegate): Promise<DelegateGrant> {
-  return withMutex(participant, async () => {
-    const { number } = await startDelegate(participant, await reserveDelegate(participant, wanted), closing);
+export function grantDelegate({ openHome, closing, changed }: MemberContext, wanted: NewDelegate): Promise<DelegateGrant> {
+  return withMutex(openHome, async () => {
+    const { number } = await startDelegate(openHome, await reserveDelegate(openHome, wanted), closing);
     changed('identity');
-    return grantOf(participant, number);
+    return grantOf(openHome, number);
   });
 }

@@ -13,9 +13,9 @@ import { viewOfError } from '../../../hosting/link.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type Handlers, type Member, secondsView } from '../../work/member.ts';
+import { aboutMembership, type Handlers, type MemberContext, secondsView } from '../../work/member.ts';
 import { endDelegate } from './ending.ts';
 import {
   changeWorkingBalance,
@@ -38,9 +38,9 @@ const PASS_ON_MS = 60 * 60_000;
 /** Starts a background task, unless one with this name exists. `title` is the title of the notice that reports a failure. */
 type StartTask = (name: string, title: Sentence, run: () => Promise<NextRun>) => void;
 
-export function openDelegates(member: Member): Feature<'delegate.'> {
-  const { participant, scheduler, changed } = member;
-  const { documents } = participant;
+export function openDelegates(member: MemberContext): Feature<'delegate.'> {
+  const { openHome, scheduler, changed } = member;
+  const { documents } = openHome;
   const tasks = new Map<string, Task>();
   const startTask: StartTask = (name, title, run) => {
     const notice = { about: aboutMembership, title };
@@ -48,12 +48,10 @@ export function openDelegates(member: Member): Feature<'delegate.'> {
   };
   const supervisor = scheduler.add({ name: 'delegates', run: () => supervise(member, startTask) });
 
-  const view = (record: DelegateRecord) => delegateView(participant, record, tasks.get(`delegate ${record.number}`));
+  const view = (record: DelegateRecord) => delegateView(openHome, record, tasks.get(`delegate ${record.number}`));
   const all = async () => Promise.all((await delegatesIn(documents)).map(view));
   const update = async (number: number, step: (record: DelegateRecord) => Promise<void>) => {
-    await withMutex(participant, async () => step(await requireDelegate(documents, number))).finally(() =>
-      changed('delegates', 'identity'),
-    );
+    await withMutex(openHome, async () => step(await requireDelegate(documents, number))).finally(() => changed('delegates', 'identity'));
     tasks.get(`delegate ${number}`)?.reset();
     return view(await requireDelegate(documents, number));
   };
@@ -62,7 +60,7 @@ export function openDelegates(member: Member): Feature<'delegate.'> {
     'delegate.list': all,
     'delegate.deliveries': async ({ number }) => {
       const { address } = await requireDelegate(documents, number);
-      const { items } = await participant.index.offers({ parties: [address], states: ['paid'] }, { limit: DELIVERIES_SHOWN });
+      const { items } = await openHome.index.offers({ parties: [address], states: ['paid'] }, { limit: DELIVERIES_SHOWN });
       return items.map(({ offerId, owner, buyer, price, atSeconds }) => ({
         offerId: String(offerId),
         side: owner === address ? 'owner' : 'consumer',
@@ -73,27 +71,27 @@ export function openDelegates(member: Member): Feature<'delegate.'> {
     },
     'delegate.add': async ({ name, workingBalance, pseudonymIndex, payout }) => {
       const wanted = { name, coins: BigInt(workingBalance), pseudonymIndex, payout: payout as Hex | undefined };
-      return view(await withMutex(participant, () => reserveDelegate(participant, wanted)));
+      return view(await withMutex(openHome, () => reserveDelegate(openHome, wanted)));
     },
     'delegate.change': ({ number, workingBalance }, { signal }) =>
-      update(number, (record) => changeWorkingBalance(participant, record, BigInt(workingBalance), signal)),
+      update(number, (record) => changeWorkingBalance(openHome, record, BigInt(workingBalance), signal)),
     'delegate.renew': async (_, { signal }) => {
-      await withMutex(participant, async () => {
-        for (const record of await delegatesIn(documents)) if (record.state === 'working') await renewIfDue(participant, record, signal);
+      await withMutex(openHome, async () => {
+        for (const record of await delegatesIn(documents)) if (record.state === 'working') await renewIfDue(openHome, record, signal);
       });
       return all();
     },
-    'delegate.end': ({ number }, { signal }) => update(number, (record) => endDelegate(participant, record, signal)),
+    'delegate.end': ({ number }, { signal }) => update(number, (record) => endDelegate(openHome, record, signal)),
   };
   return { handlers, begin: () => void supervisor.start() };
 }
 
 /** Gives each delegate a task, and reports the delegates to the authorities. In a delegate's home, it starts that delegate's tasks. */
-async function supervise(member: Member, startTask: StartTask): Promise<NextRun> {
-  const { participant } = member;
-  const { documents, pkg, membership, delegateKeys, clock } = participant;
-  if (participant.delegate !== undefined) {
-    startTask('enrolment', say`Feeds and subscriptions need you`, () => checkEnrolment(participant));
+async function supervise(member: MemberContext, startTask: StartTask): Promise<NextRun> {
+  const { openHome } = member;
+  const { documents, pkg, membership, delegateKeys, clock } = openHome;
+  if (openHome.delegate !== undefined) {
+    startTask('enrolment', say`Feeds and subscriptions need you`, () => checkEnrolment(openHome));
     startTask('earnings', say`Earnings were not passed on`, () => passOnEarnings(member));
     return null;
   }
@@ -101,7 +99,7 @@ async function supervise(member: Member, startTask: StartTask): Promise<NextRun>
   const records = await delegatesIn(documents);
   for (const { number, name } of records)
     startTask(`delegate ${number}`, say`The delegate ${name} needs you`, async () => {
-      await withMutex(participant, async () => maintainDelegate(member, await requireDelegate(documents, number)));
+      await withMutex(openHome, async () => maintainDelegate(member, await requireDelegate(documents, number)));
       return POLL_MS;
     });
 
@@ -112,44 +110,44 @@ async function supervise(member: Member, startTask: StartTask): Promise<NextRun>
 }
 
 /** Renews and tops up a working delegate, or continues to end one. */
-async function maintainDelegate({ participant, closing: signal, changed }: Member, record: DelegateRecord): Promise<void> {
+async function maintainDelegate({ openHome, closing: signal, changed }: MemberContext, record: DelegateRecord): Promise<void> {
   if (record.state === 'starting') return;
-  const entity = await participant.chain.entity(record.address);
+  const entity = await openHome.chain.entity(record.address);
   // Also end an `ended` delegate again if it is not revoked, because a pending enrolment can become final after the end.
   if (record.state === 'ending' || (record.state === 'ended' && entity?.revoked === false))
-    return endDelegate(participant, record, signal).finally(() => changed('delegates'));
+    return endDelegate(openHome, record, signal).finally(() => changed('delegates'));
   if (record.state === 'ended') return;
   if (entity?.revoked) throw delegateEnded(record.name);
 
-  await renewIfDue(participant, record, signal);
-  const payments = topUpsOf(participant, record.number);
+  await renewIfDue(openHome, record, signal);
+  const payments = topUpsOf(openHome, record.number);
   const before = await payments.paid();
-  const isEnough = await topUp(participant, record, 'if-low', signal);
+  const isEnough = await topUp(openHome, record, 'if-low', signal);
   if ((await payments.paid()) !== before) changed('delegates', 'identity');
   if (!isEnough) throw topUpsUsed(record.name);
 }
 
-async function checkEnrolment({ membership, clock }: Participant): Promise<NextRun> {
+async function checkEnrolment({ membership, clock }: OpenHome): Promise<NextRun> {
   const warning = delegateWarning(await membership.terms(), clock.nowMs());
   if (warning !== undefined) throw warning;
   return POLL_MS;
 }
 
-async function passOnEarnings({ participant, closing, changed }: Member): Promise<NextRun> {
-  if (!(await payOutEarnings(participant, closing))) return POLL_MS;
+async function passOnEarnings({ openHome, closing, changed }: MemberContext): Promise<NextRun> {
+  if (!(await payOutEarnings(openHome, closing))) return POLL_MS;
   changed('identity');
   return PASS_ON_MS;
 }
 
-async function delegateView(participant: Participant, record: DelegateRecord, task: Task | undefined): Promise<DelegateView> {
+async function delegateView(openHome: OpenHome, record: DelegateRecord, task: Task | undefined): Promise<DelegateView> {
   const { number, name, address, state, workingBalance, payout } = record;
-  const earned = await pricesOf(participant, 'to', address);
-  const spent = await pricesOf(participant, 'from', address);
-  const entity = await participant.chain.entity(address);
-  const balance = await whileOnline(() => totalBalance(participant, address), null);
-  const bought = await participant.index.offers({ buyers: [address], states: ['sold'] });
-  const paid = await participant.index.offers({ parties: [address], states: ['paid'] }, { limit: 1 });
-  const toppedUp = await topUpsOf(participant, number).paid();
+  const earned = await pricesOf(openHome, 'to', address);
+  const spent = await pricesOf(openHome, 'from', address);
+  const entity = await openHome.chain.entity(address);
+  const balance = await whileOnline(() => totalBalance(openHome, address), null);
+  const bought = await openHome.index.offers({ buyers: [address], states: ['sold'] });
+  const paid = await openHome.index.offers({ parties: [address], states: ['paid'] }, { limit: 1 });
+  const toppedUp = await topUpsOf(openHome, number).paid();
 
   const left = state === 'working' ? most(0n, BigInt(record.topUpsMax) - toppedUp) : 0n;
   const isStarved = state === 'working' && left === 0n && balance !== null && 2n * balance < BigInt(workingBalance);

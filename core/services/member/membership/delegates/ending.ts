@@ -6,8 +6,8 @@
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
-import { bring } from '../../../../sharing/workflow.ts';
-import type { Participant } from '../../home/participant.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { topUpsOf } from './maintenance.ts';
 import { feeReserve } from './payments.ts';
@@ -17,10 +17,10 @@ import { type DelegateRecord, saveDelegate } from './records.ts';
 const LATER_FEES = 50n;
 
 /** Revokes the delegate, ends its trades and returns its coins. The delegate stays `ending` while one of its trades is running. */
-export async function endDelegate(participant: Participant, known: DelegateRecord, signal: AbortSignal): Promise<void> {
-  const { documents } = participant;
+export async function endDelegate(openHome: OpenHome, known: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const { documents } = openHome;
   const record = known.state === 'ending' ? known : await saveDelegate(documents, { ...known, state: 'ending' });
-  const { account } = participant.delegateKeys(record.number);
+  const { account } = openHome.delegateKeys(record.number);
   // Run each step even if an earlier one fails.
   // The coins must come back while the authorities are unreachable, and a thief with the delegate's keys can block its transactions.
   const failures: unknown[] = [];
@@ -30,33 +30,35 @@ export async function endDelegate(participant: Participant, known: DelegateRecor
       failures.push(error);
     });
 
-  await attempt(() => revoke(participant, record, signal));
-  await attempt(() => topUpsOf(participant, record.number).settle(participant.keysOf(record.pseudonymIndex).account, signal));
-  await attempt(() => endTrades(participant, account, signal));
+  await attempt(() => revoke(openHome, record, signal));
+  await attempt(() => topUpsOf(openHome, record.number).settle(openHome.keysOf(record.pseudonymIndex).account, signal));
+  await attempt(() => endTrades(openHome, account, signal));
 
   // Check for running trades before the withdrawal, because a trade that ends after it leaves a new balance to withdraw.
-  const isTrading = (await runningOffers(participant, account)).length > 0;
+  const isTrading = (await runningOffers(openHome, account)).length > 0;
   await attempt(async () => {
-    if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, record.payout);
+    if ((await openHome.credit(account.address)) > 0n) await openHome.withdraw(account, record.payout);
   });
   await attempt(async () => {
-    const reserve = (await feeReserve(participant)) * (isTrading || failures.length > 0 ? LATER_FEES : 1n);
-    const value = (await participant.coins(account.address)) - reserve;
+    const reserve = (await feeReserve(openHome)) * (isTrading || failures.length > 0 ? LATER_FEES : 1n);
+    const value = (await openHome.coins(account.address)) - reserve;
     if (value > reserve)
-      await participant.outbox.performAgain(`empty-delegate-${record.number}`, account, { method: 'transfer', to: record.payout, value });
+      await openHome.outbox.performAgain(`empty-delegate-${record.number}`, account, { method: 'transfer', to: record.payout, value });
   });
 
   if (failures.length > 0) throw failures[0];
   if (!isTrading) await saveDelegate(documents, { ...record, state: 'ended' });
 }
 
-async function revoke(participant: Participant, { number, address, pseudonymIndex }: DelegateRecord, signal: AbortSignal): Promise<void> {
-  const { chain, pkg, membership, outbox } = participant;
+async function revoke(openHome: OpenHome, { number, address, pseudonymIndex }: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const { chain, pkg, membership, outbox } = openHome;
   const isDone = async () => (await chain.entity(address))?.revoked !== false;
   if (await isDone()) return;
-  const signature = await pkg.revocation(await membership.ownApplication(), participant.delegateKeys(number));
+  const signature = await pkg.revocation(await membership.ownApplication(), openHome.delegateKeys(number));
   const call = { contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [address, signature] } as const;
-  await bring(isDone, () => outbox.perform(`revoke-delegate-${number}`, participant.keysOf(pseudonymIndex).account, call, signal));
+  await submitOrAcceptDone(isDone, () =>
+    outbox.perform(`revoke-delegate-${number}`, openHome.keysOf(pseudonymIndex).account, call, signal),
+  );
 }
 
 /** Lists the offers in which coins of the account are locked. */
@@ -66,9 +68,9 @@ async function runningOffers({ index }: ReadingHome, { address }: ChainAccount) 
 }
 
 /** Closes the requests, takes back the open offers, and settles the offers that are overdue. A sale is left to its buyer and the judges. */
-async function endTrades(participant: TradingHome, account: ChainAccount, signal: AbortSignal): Promise<void> {
-  const { index, outbox, trade } = participant;
-  if (participant.network.markets.length === 0) return;
+async function endTrades(openHome: TradingHome, account: ChainAccount, signal: AbortSignal): Promise<void> {
+  const { index, outbox, trade } = openHome;
+  if (openHome.network.markets.length === 0) return;
   const now = await trade.timeSeconds();
   const ignoreRejection = (error: unknown) => {
     // A rejection means that the other party or the deadline came first. The next round reads the new state.
@@ -79,7 +81,7 @@ async function endTrades(participant: TradingHome, account: ChainAccount, signal
     const call = { contract: 'tradeMarket', address: market, method: 'close', arguments: [requestId] } as const;
     await outbox.perform(`close-${requestId.slice(2)}`, account, call, signal).catch(ignoreRejection);
   }
-  for (const { offerId, market, state, dueAt } of await runningOffers(participant, account)) {
+  for (const { offerId, market, state, dueAt } of await runningOffers(openHome, account)) {
     signal.throwIfAborted();
     if (state === 'sold' && now <= dueAt) continue;
     const call = { contract: 'tradeMarket', address: market, method: now > dueAt ? 'settle' : 'takeBack', arguments: [offerId] } as const;

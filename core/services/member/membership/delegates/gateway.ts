@@ -24,18 +24,18 @@ interface MemberAccess {
 export async function createGateway(
   member: MemberAccess,
   wanted: RequestOf<'delegate.add'>,
-  place: { readonly home: string; readonly lock: DocumentLock },
+  homeConfig: { readonly home: string; readonly lock: DocumentLock },
 ): Promise<DelegateView> {
   const reserved = await member.call('delegate.add', wanted);
   const { number, name, state, workingBalance, payout } = reserved;
   // Refuse a second home for a running delegate, because two homes with the same keys would use the same transaction nonces.
-  const isElsewhere = state !== 'starting' && !(await HomeStore.exists(place.home));
+  const isElsewhere = state !== 'starting' && !(await HomeStore.exists(homeConfig.home));
   if (isElsewhere || workingBalance !== wanted.workingBalance || payout !== (wanted.payout ?? payout))
     throw new AppError('ARGUMENT_INVALID', {
       what: say`The delegate ${name} exists with another folder or other settings.`,
       consequence: 'Nothing was done.',
       remedy: 'Choose another name, or end that delegate first.',
     });
-  await createDelegateHome(place, await member.grantOf(number));
+  await createDelegateHome(homeConfig, await member.grantOf(number));
   return state === 'starting' ? member.call('delegate.change', { number, workingBalance }) : reserved;
 }

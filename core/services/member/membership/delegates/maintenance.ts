@@ -12,10 +12,10 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
-import { bring } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
 import { delegateCannot } from '../../home/delegation.ts';
 import { clocksDiffer } from '../../home/membership-errors.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { renewalSeconds } from '../../home/renewal-time.ts';
 import { Payments } from './payments.ts';
@@ -25,16 +25,16 @@ import { DELEGATE_GAP, type DelegateRecord, delegatesIn, findDelegates, saveDele
 export const delegateMutex = createKeyedQueue<LocalHome>();
 
 /** All changes to a home's delegates run through this function, one at a time. @throws AppError `DELEGATE_CANNOT` */
-export async function withMutex<Result>(participant: Participant, work: () => Promise<Result>): Promise<Result> {
-  if (participant.delegate !== undefined) throw delegateCannot();
-  return delegateMutex(participant, work);
+export async function withMutex<Result>(openHome: OpenHome, work: () => Promise<Result>): Promise<Result> {
+  if (openHome.delegate !== undefined) throw delegateCannot();
+  return delegateMutex(openHome, work);
 }
 
-export const topUpsOf = (participant: TradingHome, number: number) => new Payments(participant, `delegate-${number}`);
+export const topUpsOf = (openHome: TradingHome, number: number) => new Payments(openHome, `delegate-${number}`);
 
 /** Returns an account's coins together with its balance on the markets. */
-export async function totalBalance(participant: Participant, address: Hex): Promise<bigint> {
-  return (await participant.balances([address])).reduce((sum, { coins, credit }) => sum + coins + credit, 0n);
+export async function totalBalance(openHome: OpenHome, address: Hex): Promise<bigint> {
+  return (await openHome.balances([address])).reduce((sum, { coins, credit }) => sum + coins + credit, 0n);
 }
 
 export interface NewDelegate {
@@ -50,15 +50,15 @@ export interface NewDelegate {
  * Stores the record of a new delegate under the next free number, without sending a transaction.
  * If a delegate of this name is already starting or working, returns that delegate instead.
  */
-export async function reserveDelegate(participant: Participant, wanted: NewDelegate): Promise<DelegateRecord> {
-  const { documents } = participant;
+export async function reserveDelegate(openHome: OpenHome, wanted: NewDelegate): Promise<DelegateRecord> {
+  const { documents } = openHome;
   const isLive = ({ name, state }: DelegateRecord) => name === wanted.name && (state === 'starting' || state === 'working');
   const same = (await delegatesIn(documents)).find(isLive);
   if (same !== undefined) return same;
 
   // A home from an old backup may not know its newest delegate.
   // Keys are derived from the delegate's number, so we search the chain first, to avoid using a number twice.
-  const enrolled = await findDelegates(participant);
+  const enrolled = await findDelegates(openHome);
   const number = ((await delegatesIn(documents)).at(-1)?.number ?? -1) + 1;
   if (number > (enrolled.at(-1)?.record.number ?? -1) + DELEGATE_GAP)
     throw new AppError('DELEGATES_UNSTARTED', {
@@ -67,11 +67,11 @@ export async function reserveDelegate(participant: Participant, wanted: NewDeleg
       remedy: 'Finish creating one of them first.',
     });
 
-  const funder = await funderFor(participant, wanted);
+  const funder = await funderFor(openHome, wanted);
   return saveDelegate(documents, {
     number,
     name: wanted.name,
-    address: participant.delegateKeys(number).account.address,
+    address: openHome.delegateKeys(number).account.address,
     state: 'starting',
     pseudonymIndex: funder.index,
     payout: wanted.payout ?? funder.address,
@@ -81,9 +81,9 @@ export async function reserveDelegate(participant: Participant, wanted: NewDeleg
 }
 
 /** Chooses the pseudonym that pays for a new delegate. Throws if no pseudonym is enrolled, or if the chosen one has too few coins. */
-async function funderFor(participant: Participant, { coins, pseudonymIndex }: NewDelegate) {
-  const candidates = participant.pseudonyms.filter(({ index }) => index === (pseudonymIndex ?? index));
-  const balances = await participant.balances(candidates.map(({ address }) => address));
+async function funderFor(openHome: OpenHome, { coins, pseudonymIndex }: NewDelegate) {
+  const candidates = openHome.pseudonyms.filter(({ index }) => index === (pseudonymIndex ?? index));
+  const balances = await openHome.balances(candidates.map(({ address }) => address));
   const held = balances.map((balance) => balance.coins + balance.credit);
   const best = held.reduce(most, 0n);
   const funder = candidates[held.indexOf(best)];
@@ -112,35 +112,30 @@ function insufficientFunds(account: Hex, needed: bigint, held: bigint): AppError
 }
 
 /** Enrols and funds a delegate that is starting. */
-export async function startDelegate(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
+export async function startDelegate(openHome: OpenHome, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
   if (record.state !== 'starting') return record;
-  if ((await participant.chain.entity(record.address)) === null) await enrolDelegate(participant, record, signal);
-  await topUp(participant, record, 'always', signal);
-  return saveDelegate(participant.documents, { ...record, state: 'working' });
+  if ((await openHome.chain.entity(record.address)) === null) await enrolDelegate(openHome, record, signal);
+  await topUp(openHome, record, 'always', signal);
+  return saveDelegate(openHome.documents, { ...record, state: 'working' });
 }
 
 /**
  * Sets a delegate's working balance to `coins`, tops it up now, and allows later top-ups of another `coins` in total.
  * This can raise `topUpsMax`, so call it only when the user asks for it.
  */
-export async function changeWorkingBalance(
-  participant: Participant,
-  record: DelegateRecord,
-  coins: bigint,
-  signal: AbortSignal,
-): Promise<void> {
-  if (record.state === 'ending' || record.state === 'ended' || (await participant.chain.entity(record.address))?.revoked)
+export async function changeWorkingBalance(openHome: OpenHome, record: DelegateRecord, coins: bigint, signal: AbortSignal): Promise<void> {
+  if (record.state === 'ending' || record.state === 'ended' || (await openHome.chain.entity(record.address))?.revoked)
     throw delegateEnded(record.name);
-  const funder = participant.keysOf(record.pseudonymIndex).account;
-  const paid = await topUpsOf(participant, record.number).settle(funder, signal);
-  const missing = most(0n, coins - (await totalBalance(participant, record.address)));
-  const held = await totalBalance(participant, funder.address);
+  const funder = openHome.keysOf(record.pseudonymIndex).account;
+  const paid = await topUpsOf(openHome, record.number).settle(funder, signal);
+  const missing = most(0n, coins - (await totalBalance(openHome, record.address)));
+  const held = await totalBalance(openHome, funder.address);
   if (held < missing) throw insufficientFunds(funder.address, missing, held);
 
   const changed = { ...record, workingBalance: String(coins), topUpsMax: String(paid + missing + coins) };
-  await saveDelegate(participant.documents, changed);
-  if (record.state === 'starting') await startDelegate(participant, changed, signal);
-  else await topUp(participant, changed, 'always', signal);
+  await saveDelegate(openHome.documents, changed);
+  if (record.state === 'starting') await startDelegate(openHome, changed, signal);
+  else await topUp(openHome, changed, 'always', signal);
 }
 
 export function delegateEnded(name: string): AppError {
@@ -155,20 +150,20 @@ export function delegateEnded(name: string): AppError {
  * Tops up a delegate to its working balance, as far as `topUpsMax` allows.
  * With `if-low`, it pays only if less than half of that balance is left. Returns false if a top-up is needed but the limit is used up.
  */
-export async function topUp(participant: Participant, record: DelegateRecord, when: 'always' | 'if-low', signal: AbortSignal) {
-  const { account } = participant.keysOf(record.pseudonymIndex);
-  const payments = topUpsOf(participant, record.number);
+export async function topUp(openHome: OpenHome, record: DelegateRecord, when: 'always' | 'if-low', signal: AbortSignal) {
+  const { account } = openHome.keysOf(record.pseudonymIndex);
+  const payments = topUpsOf(openHome, record.number);
   const left = BigInt(record.topUpsMax) - (await payments.settle(account, signal));
   const target = BigInt(record.workingBalance);
-  const held = await totalBalance(participant, record.address);
+  const held = await totalBalance(openHome, record.address);
   if (held >= target || (when === 'if-low' && 2n * held >= target)) return true;
   const wei = least(target - held, left);
   if (wei <= 0n) return false;
 
-  if ((await participant.coins(account.address)) <= wei) {
-    const available = await totalBalance(participant, account.address);
+  if ((await openHome.coins(account.address)) <= wei) {
+    const available = await totalBalance(openHome, account.address);
     if (available < wei) throw insufficientFunds(account.address, wei, available);
-    if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, account.address);
+    if ((await openHome.credit(account.address)) > 0n) await openHome.withdraw(account, account.address);
   }
   await payments.pay(account, record.address, wei, signal);
   return true;
@@ -180,27 +175,27 @@ export async function topUp(participant: Participant, record: DelegateRecord, wh
  */
 const EARLIER_SECONDS = 20 * 86_400;
 
-export async function renewIfDue(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<void> {
-  const entity = await participant.chain.entity(record.address);
+export async function renewIfDue(openHome: OpenHome, record: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const entity = await openHome.chain.entity(record.address);
   if (entity === null || entity.revoked) return;
-  const { privateKey } = participant.keysOf(record.pseudonymIndex).account;
-  const nowSeconds = Math.max(participant.clock.nowMs() / 1000, participant.index.status().blockSeconds ?? 0);
+  const { privateKey } = openHome.keysOf(record.pseudonymIndex).account;
+  const nowSeconds = Math.max(openHome.clock.nowMs() / 1000, openHome.index.status().blockSeconds ?? 0);
   if (nowSeconds < renewalSeconds(privateKey, Number(entity.expiry)) - EARLIER_SECONDS) return;
-  if (BigInt(await enrolDelegate(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
+  if (BigInt(await enrolDelegate(openHome, record, signal)) <= entity.expiry) throw clocksDiffer();
 }
 
 /**
  * Enrols a delegate or renews its enrolment, and returns the new expiry.
  * The member's pseudonym sends the transaction, because only the delegate may use the nonces of the delegate's account.
  */
-export async function enrolDelegate(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<number> {
+export async function enrolDelegate(openHome: OpenHome, record: DelegateRecord, signal: AbortSignal): Promise<number> {
   const { number, address, pseudonymIndex } = record;
-  const { pkg, membership, chain, outbox } = participant;
-  const [signed] = await pkg.enrol(await membership.ownApplication(), [participant.delegateKeys(number)]);
+  const { pkg, membership, chain, outbox } = openHome;
+  const [signed] = await pkg.enrol(await membership.ownApplication(), [openHome.delegateKeys(number)]);
   const { enrolment, signature } = signed as NonNullable<typeof signed>;
   const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
   const isRecorded = async () => ((await chain.entity(address))?.expiry ?? 0n) >= BigInt(enrolment.expiry);
-  const { account } = participant.keysOf(pseudonymIndex);
-  await bring(isRecorded, () => outbox.perform(`enrol-delegate-${number}-${enrolment.expiry}`, account, call, signal));
+  const { account } = openHome.keysOf(pseudonymIndex);
+  await submitOrAcceptDone(isRecorded, () => outbox.perform(`enrol-delegate-${number}-${enrolment.expiry}`, account, call, signal));
   return enrolment.expiry;
 }

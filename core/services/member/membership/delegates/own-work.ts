@@ -7,9 +7,9 @@ import { least, most } from '../../../../adapters/chain/fees.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { ALLOWANCE_WEI } from '../../../../base/coins.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { delegateMutex, totalBalance } from './maintenance.ts';
 import { feeReserve, Payments } from './payments.ts';
 
@@ -25,42 +25,42 @@ export function pricesOf({ index }: ReadingHome, side: 'to' | 'from', address: H
  * Pays the earnings above the working balance to the payout address. Returns whether it paid.
  * Coins from the member are never passed on, so the member can raise the working balance without telling the delegate.
  */
-export function payOutEarnings(participant: Participant, signal: AbortSignal): Promise<boolean> {
-  return delegateMutex(participant, async () => {
-    const { account } = participant.keysOf(0);
-    const payments = new Payments(participant, 'earnings');
+export function payOutEarnings(openHome: OpenHome, signal: AbortSignal): Promise<boolean> {
+  return delegateMutex(openHome, async () => {
+    const { account } = openHome.keysOf(0);
+    const payments = new Payments(openHome, 'earnings');
     const passed = await payments.settle(account, signal);
-    const earnings = (await pricesOf(participant, 'to', account.address)).wei - passed;
-    return earnings > 0n && paySurplus(participant, payments, earnings, signal);
+    const earnings = (await pricesOf(openHome, 'to', account.address)).wei - passed;
+    return earnings > 0n && paySurplus(openHome, payments, earnings, signal);
   });
 }
 
 /** Stores a new working balance in a delegate's home, and pays all that it holds above that amount to the payout address. */
-export function keepOnly({ participant, closing, changed }: Member, workingBalance: bigint): Promise<void> {
-  return delegateMutex(participant, async () => {
-    await participant.membership.setWorkingBalance(workingBalance);
-    const { account } = participant.keysOf(0);
-    const payments = new Payments(participant, 'surplus');
+export function keepOnly({ openHome, closing, changed }: MemberContext, workingBalance: bigint): Promise<void> {
+  return delegateMutex(openHome, async () => {
+    await openHome.membership.setWorkingBalance(workingBalance);
+    const { account } = openHome.keysOf(0);
+    const payments = new Payments(openHome, 'surplus');
     await payments.settle(account, closing);
-    if (await paySurplus(participant, payments, await totalBalance(participant, account.address), closing)) changed('identity');
+    if (await paySurplus(openHome, payments, await totalBalance(openHome, account.address), closing)) changed('identity');
   });
 }
 
-async function paySurplus(participant: Participant, payments: Payments, weiMax: bigint, signal: AbortSignal): Promise<boolean> {
-  const { delegate } = participant;
+async function paySurplus(openHome: OpenHome, payments: Payments, weiMax: bigint, signal: AbortSignal): Promise<boolean> {
+  const { delegate } = openHome;
   assert(delegate !== undefined, 'only a delegate has a working balance of its own');
-  const { account } = participant.keysOf(0);
-  const reserve = await feeReserve(participant);
+  const { account } = openHome.keysOf(0);
+  const reserve = await feeReserve(openHome);
   // The delegate always keeps at least the allowance, a small amount that each account gets only once, because it needs those coins to
   // share data for free.
   const floor = most(BigInt(delegate.workingBalance), ALLOWANCE_WEI) + reserve;
-  const due = async () => least(weiMax, (await totalBalance(participant, account.address)) - floor);
+  const due = async () => least(weiMax, (await totalBalance(openHome, account.address)) - floor);
   const wanted = await due();
   if (wanted <= FEES_IN_PAYMENT * reserve) return false;
 
   // A balance on the markets cannot pay transaction fees, so we withdraw it to the account before a large payment.
-  if ((await participant.coins(account.address)) < 2n * wanted && (await participant.credit(account.address)) > 0n)
-    await participant.withdraw(account, account.address);
+  if ((await openHome.coins(account.address)) < 2n * wanted && (await openHome.credit(account.address)) > 0n)
+    await openHome.withdraw(account, account.address);
   const wei = await due();
   if (wei > 0n) await payments.pay(account, delegate.payout, wei, signal);
   return wei > 0n;

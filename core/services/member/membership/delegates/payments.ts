@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
 import { gasPrices } from '../../../../adapters/chain/fees.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
@@ -31,17 +31,17 @@ type Series = z.infer<typeof seriesSchema>;
 const RESERVE_GAS = 100_000n;
 
 /** Returns the coins that an account must keep for the fee of one payment. It is 0 on a chain without fees. */
-export const feeReserve = asking(async ({ index }: ReadingHome): Promise<bigint> => {
+export const feeReserve = withChainErrors(async ({ index }: ReadingHome): Promise<bigint> => {
   const { base, tip } = await gasPrices(index.provider);
   return RESERVE_GAS * (base + tip);
 });
 
 export class Payments {
-  readonly #participant: TradingHome;
+  readonly #openHome: TradingHome;
   readonly #document: StoredDocument<typeof seriesSchema>;
 
-  constructor(participant: TradingHome, name: string) {
-    this.#participant = participant;
+  constructor(openHome: TradingHome, name: string) {
+    this.#openHome = openHome;
     this.#document = seriesDocument(name);
   }
 
@@ -60,7 +60,7 @@ export class Payments {
   async settle(from: ChainAccount, signal: AbortSignal): Promise<bigint> {
     const series = await this.#load();
     if (series.pending === null) return BigInt(series.paid);
-    if (await this.#participant.outbox.has(`${this.#document.name}-${series.count}`)) await this.#send(series, from, signal);
+    if (await this.#openHome.outbox.has(`${this.#document.name}-${series.count}`)) await this.#send(series, from, signal);
     else await this.#save({ ...series, pending: null });
     return this.paid();
   }
@@ -77,17 +77,17 @@ export class Payments {
     if (series.pending === null) return;
     const { to, wei } = series.pending;
     const value = BigInt(wei);
-    await this.#participant.outbox.perform(`${this.#document.name}-${series.count}`, from, { method: 'transfer', to, value }, signal);
+    await this.#openHome.outbox.perform(`${this.#document.name}-${series.count}`, from, { method: 'transfer', to, value }, signal);
     await this.#save({ ...series, paid: String(BigInt(series.paid) + value), pending: null });
   }
 
   async #load(): Promise<Series> {
-    const stored = await this.#participant.documents.load(this.#document);
+    const stored = await this.#openHome.documents.load(this.#document);
     return stored ?? { version: 1, state: 'settled', count: 0, paid: '0', pending: null };
   }
 
   #save(series: Series): Promise<void> {
     const state = series.pending === null ? 'settled' : `paying-${series.count}`;
-    return this.#participant.documents.save(this.#document, { ...series, state });
+    return this.#openHome.documents.save(this.#document, { ...series, state });
   }
 }

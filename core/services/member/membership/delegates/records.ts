@@ -11,7 +11,7 @@ import { say } from '../../../../base/sentence.ts';
 import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { weiText } from '../../home/delegation.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /** The search for delegates stops after this many consecutive numbers without an enrolment. */
@@ -78,15 +78,15 @@ export async function saveDelegate(documents: Documents, record: DelegateRecord)
  * Searches the chain for the member's delegates, stores those that the home does not know, and returns all enrolled ones.
  * A newly found delegate gets no top-ups until the user asks for them, because its theft may be the reason for the restore.
  */
-export async function findDelegates(participant: Participant): Promise<{ record: DelegateRecord; isKnown: boolean }[]> {
-  const { documents, chain, pseudonyms } = participant;
+export async function findDelegates(openHome: OpenHome): Promise<{ record: DelegateRecord; isKnown: boolean }[]> {
+  const { documents, chain, pseudonyms } = openHome;
   const [funder] = pseudonyms;
-  if (funder === undefined || participant.delegate !== undefined) return [];
+  if (funder === undefined || openHome.delegate !== undefined) return [];
   const known = await delegatesIn(documents);
   const found = [];
   for (let number = 0, end = DELEGATE_GAP; number < end; number++) {
     const stored = known.find((record) => record.number === number);
-    const address = stored?.address ?? participant.delegateKeys(number).account.address;
+    const address = stored?.address ?? openHome.delegateKeys(number).account.address;
     const entity = await chain.entity(address);
     if (entity === null) continue;
 

@@ -2,19 +2,19 @@
  * Handles the operations that show and set a member's limit for transaction fees, and that estimate the fee for publishing.
  * Only external chains charge fees.
  */
-import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
 import { gasPrices, roundedUp } from '../../../../adapters/chain/fees.ts';
 import { feeLimitDocument, feeLimitOf } from '../../home/fee-limit.ts';
-import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
 
 /** The gas of `publish` in contracts/snapshots, with room for a long description. */
 const PUBLISHING_GAS = 400_000n;
 
-export function feeHandlers({ participant }: Member): Handlers<'fees.'> {
-  const { documents, network } = participant;
+export function feeHandlers({ openHome }: MemberContext): Handlers<'fees.'> {
+  const { documents, network } = openHome;
   const view = async () => ({ limit: String(await feeLimitOf(documents)), chargesFees: network.chain.genesisHash === null });
-  const publishingFee = asking(async () => {
-    const { base, tip } = await gasPrices(participant.index.provider);
+  const publishingFee = withChainErrors(async () => {
+    const { base, tip } = await gasPrices(openHome.index.provider);
     return roundedUp(PUBLISHING_GAS * (base + tip));
   });
   return {

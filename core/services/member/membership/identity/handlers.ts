@@ -13,7 +13,7 @@ import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { admissionRefusal, holdAdmission } from '../../home/held-admission.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
-import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { addRole, openRoleRequest, roleNames } from './roles.ts';
 
@@ -32,28 +32,28 @@ const pending: Status = { version: 1, state: 'pending', reason: '' };
  * While the network is down, the app's window gets the stored state, but a command gets the chain's error.
  * For a command, the application's status is not refreshed here, because commands ask the authorities themselves.
  */
-async function identityView(member: Member, { isCommand }: Caller): Promise<IdentityView> {
-  const { participant } = member;
-  const { applied, membership } = participant;
+async function identityView(member: MemberContext, { isCommand }: Caller): Promise<IdentityView> {
+  const { openHome } = member;
+  const { applied, membership } = openHome;
   const ask = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
     isCommand ? question() : whileOnline(question, otherwise);
   const terms = await ask(() => membership.terms(), []);
-  if (participant.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
+  if (openHome.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
 
-  const isEnrolled = participant.pseudonyms.length > 0;
+  const isEnrolled = openHome.pseudonyms.length > 0;
   const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
-  const stored = await participant.documents.load(statusDocument);
+  const stored = await openHome.documents.load(statusDocument);
   const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const unsent = await membership.unsent();
-  const applying = status?.state ?? (participant.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
+  const applying = status?.state ?? (openHome.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applying;
 
   // For a user who is not enrolled yet, the window asks the chain only if the chain has answered recently.
   // Otherwise the window would show an outdated state while it waits.
-  const mayAskChain = !isEnrolled && (isCommand || (await participant.connection.recentView()).chain.state === 'working');
-  const isOffline = !isCommand && participant.connection.view().chain.state === 'down';
-  const coins = isOffline ? [] : await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
-  const problem = participant.delegate === undefined ? membership.problem?.error : delegateWarning(terms, participant.clock.nowMs());
+  const mayAskChain = !isEnrolled && (isCommand || (await openHome.connection.recentView()).chain.state === 'working');
+  const isOffline = !isCommand && openHome.connection.view().chain.state === 'down';
+  const coins = isOffline ? [] : await ask(() => openHome.balances(openHome.pseudonyms.map(({ address }) => address)), []);
+  const problem = openHome.delegate === undefined ? membership.problem?.error : delegateWarning(terms, openHome.clock.nowMs());
   const roleRequest = await openRoleRequest(member);
 
   return {
@@ -62,9 +62,9 @@ async function identityView(member: Member, { isCommand }: Caller): Promise<Iden
     ...(state === 'sending' && unsent && { unsent: { realName: unsent.name, contact: unsent.contact } }),
     ...(state === 'pending' && status?.undecided && { undecided: status.undecided }),
     ...(await admissionProblemIn(member, state)),
-    roles: roleNames(participant.applied.roles),
+    roles: roleNames(openHome.applied.roles),
     ...(roleRequest && { roleRequest }),
-    pseudonyms: participant.pseudonyms.map(({ index, address }, position) => {
+    pseudonyms: openHome.pseudonyms.map(({ index, address }, position) => {
       const term = terms.find((candidate) => candidate.index === index);
       const held = coins[position];
       const [balance, credit] = held === undefined ? [null, null] : [String(held.coins), String(held.credit)];
@@ -80,8 +80,11 @@ async function identityView(member: Member, { isCommand }: Caller): Promise<Iden
  * Returns why the authorities refused the admission, the advance approval that came with an invitation.
  * The refusal is shown only while the application is pending.
  */
-async function admissionProblemIn({ participant }: Member, state: IdentityView['state']): Promise<Pick<IdentityView, 'admissionProblem'>> {
-  const refusal = state === 'pending' ? await admissionRefusal(participant.documents) : undefined;
+async function admissionProblemIn(
+  { openHome }: MemberContext,
+  state: IdentityView['state'],
+): Promise<Pick<IdentityView, 'admissionProblem'>> {
+  const refusal = state === 'pending' ? await admissionRefusal(openHome.documents) : undefined;
   return refusal === undefined ? {} : { admissionProblem: viewOfError(refusal) };
 }
 
@@ -89,23 +92,23 @@ async function admissionProblemIn({ participant }: Member, state: IdentityView['
  * Whether the first pseudonym of the recovery phrase is enrolled on the chain.
  * If the local index of the chain is not built yet, this does not wait for it.
  */
-async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): Promise<boolean> {
+async function wasEnrolled({ openHome: { index, chain, keysOf } }: MemberContext): Promise<boolean> {
   const { address } = keysOf(0).account;
   return index.status().checkedAtMs === null ? index.isEnrolled(address) : (await chain.entity(address)) !== null;
 }
 
 /** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */
-async function applicationStatus({ participant }: Member, known: Status | undefined, isRevoked: boolean): Promise<Status> {
+async function applicationStatus({ openHome }: MemberContext, known: Status | undefined, isRevoked: boolean): Promise<Status> {
   // The chain shows whether an enrolled member is revoked, so the PKG is asked only for the reason.
-  const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
+  const isSettled = openHome.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
-  if (participant.connection.view().authorities.state === 'down') return known ?? pending;
+  if (openHome.connection.view().authorities.state === 'down') return known ?? pending;
 
   try {
-    const { state, reason, companies } = await participant.membership.application();
+    const { state, reason, companies } = await openHome.membership.application();
     const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
     const status = { version: 1, state, reason, ...(companies.length > 1 && { undecided }) } as const;
-    if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, status);
+    if (JSON.stringify(status) !== JSON.stringify(known)) await openHome.documents.save(statusDocument, status);
     return status;
   } catch (error) {
     if (!isTransient(error)) throw error;
@@ -113,25 +116,25 @@ async function applicationStatus({ participant }: Member, known: Status | undefi
   }
 }
 
-export function identityHandlers(member: Member): Handlers<'identity.'> {
-  const { participant, changed } = member;
-  const { membership } = participant;
+export function identityHandlers(member: MemberContext): Handlers<'identity.'> {
+  const { openHome, changed } = member;
+  const { membership } = openHome;
   const admissionView = async (status: AdmissionView) => ({ ...status, ...(await admissionProblemIn(member, status.state)) });
   return {
     'identity.get': (_, context) => identityView(member, context),
     'identity.stored': async () => {
-      const { applied, pseudonyms, delegate } = participant;
-      return { ...applied, realName: await joinedName(participant.documents), pseudonyms, ...(delegate && { delegate }) };
+      const { applied, pseudonyms, delegate } = openHome;
+      return { ...applied, realName: await joinedName(openHome.documents), pseudonyms, ...(delegate && { delegate }) };
     },
     'identity.application': async () => admissionView(await membership.application()),
-    'identity.startingCoins': () => participant.pkg.startingCoins(),
+    'identity.startingCoins': () => openHome.pkg.startingCoins(),
     'identity.apply': async ({ realName, contact, roles, admission }) => {
       const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
       const onChange = () => changed('identity');
       return admissionView(await membership.apply(person, onChange, admission).finally(onChange));
     },
     'identity.addAdmission': async ({ admission }) => {
-      if (participant.pseudonyms.length === 0) await holdAdmission(participant.documents, admission);
+      if (openHome.pseudonyms.length === 0) await holdAdmission(openHome.documents, admission);
       return {};
     },
     'identity.addRole': ({ role, again }, { onProgress }) => {
@@ -141,21 +144,21 @@ export function identityHandlers(member: Member): Handlers<'identity.'> {
     'identity.enrol': async ({ count }, { onProgress }) => {
       onProgress({ step: 'enrol', fraction: null });
       await membership.enrol(count).finally(() => changed('identity', 'people'));
-      return { pseudonyms: participant.pseudonyms };
+      return { pseudonyms: openHome.pseudonyms };
     },
     'identity.renew': async ({ pseudonymIndex }, { onProgress }) => {
       onProgress({ step: 'enrol', fraction: null });
-      const indices = participant.pseudonyms.map(({ index }) => index).filter((index) => index === (pseudonymIndex ?? index));
+      const indices = openHome.pseudonyms.map(({ index }) => index).filter((index) => index === (pseudonymIndex ?? index));
       const renewed = await membership.renew(indices).finally(() => changed('identity', 'catalogue'));
       const terms = (await membership.terms()).filter(({ index }) => indices.includes(index));
       return { pseudonyms: terms.map((term) => ({ ...term, isRenewed: renewed.includes(term.index) })) };
     },
     'identity.withdraw': async ({ pseudonymIndex, to }, { onProgress }) => {
-      const { account } = participant.keysOf(pseudonymIndex);
-      const wei = String(await participant.credit(account.address));
+      const { account } = openHome.keysOf(pseudonymIndex);
+      const wei = String(await openHome.credit(account.address));
       if (wei === '0') return { wei, blockNumber: null };
       onProgress({ step: 'withdraw', fraction: null, note: { wei } });
-      return { wei, blockNumber: (await participant.withdraw(account, to)).blockNumber };
+      return { wei, blockNumber: (await openHome.withdraw(account, to)).blockNumber };
     },
   };
 }

@@ -9,17 +9,17 @@ import { listed, type Sentence, say } from '../../../../base/sentence.ts';
 import { type OperationName, operations } from '../../../../operations/table.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
-import { aboutMembership, type Member } from '../../work/member.ts';
+import { aboutMembership, type MemberContext } from '../../work/member.ts';
 
 const POLL_MS = 5_000;
 /** The pause after a refusal or a failed renewal, and between two checks of the expiry dates. */
 const SLOW_MS = 60_000;
 
 /** Starts the two background tasks that follow the application and renew the enrolments. */
-export function maintainMembership(member: Member): void {
-  const { participant, scheduler } = member;
-  const { membership } = participant;
-  const apply = participant.pseudonyms.length > 0 ? () => applyToNewAuthorities(member) : admissionPoll(member);
+export function maintainMembership(member: MemberContext): void {
+  const { openHome, scheduler } = member;
+  const { membership } = openHome;
+  const apply = openHome.pseudonyms.length > 0 ? () => applyToNewAuthorities(member) : admissionPoll(member);
   // A new authority needs a moment before it answers requests.
   scheduler.add({ name: 'application', run: apply, isInterruptible: true }).start(POLL_MS);
 
@@ -40,7 +40,7 @@ export function needsLivePseudonym(name: OperationName): boolean {
 }
 
 /** Renews the enrolments that are due, before other work begins. Aborting `signal` ends the wait, but the renewal continues. */
-export async function renewFirst(member: Member, signal: AbortSignal): Promise<void> {
+export async function renewFirst(member: MemberContext, signal: AbortSignal): Promise<void> {
   await Promise.race([renewIfDue(member, SLOW_MS), aborted(signal, member)]);
   signal.throwIfAborted();
 }
@@ -49,9 +49,9 @@ export async function renewFirst(member: Member, signal: AbortSignal): Promise<v
  * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`.
  * The user is notified of a failure. It is not thrown, because the work that follows may need no live pseudonym.
  */
-export async function renewIfDue(member: Member, pauseMs: number): Promise<void> {
-  const { participant, changed } = member;
-  const { membership, clock } = participant;
+export async function renewIfDue(member: MemberContext, pauseMs: number): Promise<void> {
+  const { openHome, changed } = member;
+  const { membership, clock } = openHome;
   if (Math.abs(clock.nowMs() - (membership.problem?.atMs ?? 0)) < pauseMs) return;
   try {
     if ((await membership.due()).length === 0) {
@@ -68,7 +68,7 @@ export async function renewIfDue(member: Member, pauseMs: number): Promise<void>
 }
 
 /** Stores the error for the screens. Only a new error causes a notification and a line in the log. */
-function notifyProblem({ participant: { membership, clock }, host, changed }: Member, title: Sentence, error: AppError): void {
+function notifyProblem({ openHome: { membership, clock }, host, changed }: MemberContext, title: Sentence, error: AppError): void {
   // Errors are compared without their `what` sentence, because it may name the time of the attempt.
   const keyOf = ({ data, text }: AppError) => `${data?.reason} ${text.consequence} ${text.remedy}`;
   const isNew = membership.problem === undefined || keyOf(membership.problem.error) !== keyOf(error);
@@ -80,16 +80,16 @@ function notifyProblem({ participant: { membership, clock }, host, changed }: Me
 }
 
 /** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
-export function enrolFirst({ participant, changed }: Member): Promise<boolean> {
-  return participant.membership.enrolFirst().finally(() => changed('identity', 'people'));
+export function enrolFirst({ openHome, changed }: MemberContext): Promise<boolean> {
+  return openHome.membership.enrolFirst().finally(() => changed('identity', 'people'));
 }
 
 /**
  * Enrols the member if its application is approved, for a command that handles an invitation.
  * Returns false while the application is pending, and throws if it was refused or revoked.
  */
-export async function enrolIfApproved(member: Member): Promise<boolean> {
-  const { state } = await member.participant.membership.application();
+export async function enrolIfApproved(member: MemberContext): Promise<boolean> {
+  const { state } = await member.openHome.membership.application();
   if (state === 'pending') return false;
   if (state !== 'approved')
     throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
@@ -102,35 +102,35 @@ export async function enrolIfApproved(member: Member): Promise<boolean> {
 }
 
 /** Returns a task's step that sends a saved application, and polls its status until the member has pseudonyms. */
-function admissionPoll(member: Member): () => Promise<NextRun> {
-  const { participant, host } = member;
+function admissionPoll(member: MemberContext): () => Promise<NextRun> {
+  const { openHome, host } = member;
   let known = 'pending';
   return async () => {
-    if (participant.pseudonyms.length > 0) return null;
-    if ((await participant.membership.unsent()) !== undefined)
-      await participant.membership.ownApplication().finally(() => member.changed('identity'));
-    if (participant.applied.applicationId === null) return POLL_MS;
+    if (openHome.pseudonyms.length > 0) return null;
+    if ((await openHome.membership.unsent()) !== undefined)
+      await openHome.membership.ownApplication().finally(() => member.changed('identity'));
+    if (openHome.applied.applicationId === null) return POLL_MS;
 
-    const { state, companies } = await participant.membership.application();
+    const { state, companies } = await openHome.membership.application();
     if (state !== known || companies.length > 1) member.changed('identity');
     known = state;
     if (state !== 'approved') return state === 'pending' ? POLL_MS : SLOW_MS;
 
     const isNew = await enrolFirst(member).catch((error: unknown) => {
       // One pseudonym with coins is enough to trade.
-      if (isAppError(error) && participant.pseudonyms.length > 0) return true;
+      if (isAppError(error) && openHome.pseudonyms.length > 0) return true;
       if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
       notifyProblem(member, say`Your pseudonyms need coins`, error);
       return false;
     });
-    const body = say`Your application to ${participant.network.name} is approved.`;
+    const body = say`Your application to ${openHome.network.name} is approved.`;
     if (isNew) host.notify('notice', { about: aboutMembership, title: say`You are a member`, body });
     return POLL_MS;
   };
 }
 
 /** Sends the application to authorities that joined the network later. Asking for the application's status does that. */
-async function applyToNewAuthorities({ participant }: Member): Promise<NextRun> {
-  if (participant.network.serial > 1 && participant.applied.applicationId !== null) await participant.membership.application();
+async function applyToNewAuthorities({ openHome }: MemberContext): Promise<NextRun> {
+  if (openHome.network.serial > 1 && openHome.applied.applicationId !== null) await openHome.membership.application();
   return null;
 }

@@ -8,7 +8,7 @@ import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { noMajority } from '../../../../sharing/authorities/panel.ts';
 import { signName } from '../../../../sharing/confirmed-name.ts';
 import type { NameRequest } from '../../../../sharing/name-messages.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { publishName } from './directory.ts';
 import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-records.ts';
 
@@ -18,19 +18,19 @@ const refusalCodes: readonly ErrorCode[] = ['NAME_TAKEN', 'NAME_FIXED'];
  * Runs as many steps of the confirmation as the authorities' decisions allow, and returns the updated record.
  * A new record is stored only once a majority has accepted the request.
  */
-export async function advanceName(participant: Participant, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {
-  let record = await askAuthorities(participant, start, step);
+export async function advanceName(openHome: OpenHome, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {
+  let record = await askAuthorities(openHome, start, step);
   const confirming = Object.keys(record.decisions).filter((account) => record.decisions[account] === 'confirmed');
   // Ask for signatures only after a majority has approved.
   // A signature binds the pseudonym to the name permanently, so signatures of a minority could block a corrected name.
-  if (confirming.length >= participant.pkg.listed().panel.threshold && confirming.some((account) => !(account in record.signatures)))
-    record = await askAuthorities(participant, record, 'sign');
-  return hasMajority(participant, record) ? publish(participant, record, step === 'request') : record;
+  if (confirming.length >= openHome.pkg.listed().panel.threshold && confirming.some((account) => !(account in record.signatures)))
+    record = await askAuthorities(openHome, record, 'sign');
+  return hasMajority(openHome, record) ? publish(openHome, record, step === 'request') : record;
 }
 
-async function askAuthorities(participant: Participant, record: NameRecord, step: NameRequest['step']): Promise<NameRecord> {
-  const { pkg, membership } = participant;
-  const { panel, values, failures } = await pkg.askName(await membership.ownApplication(), keysOf(participant, record), record, step);
+async function askAuthorities(openHome: OpenHome, record: NameRecord, step: NameRequest['step']): Promise<NameRecord> {
+  const { pkg, membership } = openHome;
+  const { panel, values, failures } = await pkg.askName(await membership.ownApplication(), keysOf(openHome, record), record, step);
   const statuses = new Map(values);
   // Count the errors in `refusalCodes` as refusals.
   // The exception is a new request that too few authorities accept: it throws the error below, so the user sees the remedy.
@@ -49,24 +49,24 @@ async function askAuthorities(participant: Participant, record: NameRecord, step
   if (refusals.length > panel.size - panel.threshold) {
     next.state = 'refused';
     next.reason = refusals.find(({ reason }) => reason !== '')?.reason ?? '';
-  } else if (record.state === 'refused' || !hasMajority(participant, record)) next.state = 'pending';
-  return saveRecord(participant, next);
+  } else if (record.state === 'refused' || !hasMajority(openHome, record)) next.state = 'pending';
+  return saveRecord(openHome, next);
 }
 
 /** Sends the entry to the storage nodes. The pseudonym signs its consent only here, so nobody else can publish the name first. */
-async function publish(participant: Participant, record: NameRecord, isRepeated: boolean): Promise<NameRecord> {
-  const { network } = participant;
-  const signers = signersOf(participant, record);
+async function publish(openHome: OpenHome, record: NameRecord, isRepeated: boolean): Promise<NameRecord> {
+  const { network } = openHome;
+  const signers = signersOf(openHome, record);
   const published = [network.contracts.tradeMarket, ...signers].join();
   if (isRepeated || published !== record.published) {
-    const keys = keysOf(participant, record);
+    const keys = keysOf(openHome, record);
     const claim = { pseudonym: record.holder.address, name: record.name };
     const signatures = signers.map((account) => record.signatures[account] as Hex);
-    await publishName(participant, keys, { ...claim, consent: signName(keys.account, network, claim), signatures });
+    await publishName(openHome, keys, { ...claim, consent: signName(keys.account, network, claim), signatures });
   }
-  return saveRecord(participant, { ...record, state: 'confirmed', published });
+  return saveRecord(openHome, { ...record, state: 'confirmed', published });
 }
 
-function keysOf(participant: Participant, { holder }: NameRecord) {
-  return holder.kind === 'delegate' ? participant.delegateKeys(holder.number) : participant.keysOf(holder.number);
+function keysOf(openHome: OpenHome, { holder }: NameRecord) {
+  return holder.kind === 'delegate' ? openHome.delegateKeys(holder.number) : openHome.keysOf(holder.number);
 }

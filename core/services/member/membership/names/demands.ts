@@ -22,13 +22,13 @@ interface Demand {
  * If the cached names do not meet the demand, they are refreshed from the storage nodes before the check fails.
  * @throws AppError `OWNER_NOT_NAMED`, `OWNER_NAME_DIFFERS`, `NAMES_UNREACHABLE`, `NAME_INVALID`, `CHAIN_UNREACHABLE`
  */
-export async function requireOwnerName(participant: TradingHome, owner: Hex, { named, ownerName }: Demand): Promise<NameEntry | undefined> {
+export async function requireOwnerName(openHome: TradingHome, owner: Hex, { named, ownerName }: Demand): Promise<NameEntry | undefined> {
   const demanded = ownerName === undefined ? undefined : companyName(ownerName);
   const passes = (entry: NameEntry | undefined) => (demanded === undefined ? !named || entry !== undefined : entry?.name === demanded);
-  const [known] = await validEntries(participant, await readDirectory(participant, false), [owner]);
+  const [known] = await validEntries(openHome, await readDirectory(openHome, false), [owner]);
   if (passes(known)) return known;
-  const directory = await readDirectory(participant, true);
-  const [entry] = await validEntries(participant, directory, [owner]);
+  const directory = await readDirectory(openHome, true);
+  const [entry] = await validEntries(openHome, directory, [owner]);
   if (passes(entry)) return entry;
 
   if (entry === undefined && !directory.isComplete) throw namesUnreachable();
@@ -52,8 +52,8 @@ export async function requireOwnerName(participant: TradingHome, owner: Hex, { n
  * The owner's check that its own pseudonym has a confirmed name, before it answers a request that demands one. Works offline.
  * @throws AppError `OWNER_NOT_NAMED`
  */
-export async function requireOwnName(participant: TradingHome, owner: Hex): Promise<void> {
-  const isNamed = async (refresh: boolean) => (await confirmedNames(participant, { addresses: [owner], refresh })).length > 0;
+export async function requireOwnName(openHome: TradingHome, owner: Hex): Promise<void> {
+  const isNamed = async (refresh: boolean) => (await confirmedNames(openHome, { addresses: [owner], refresh })).length > 0;
   if ((await isNamed(false)) || (await isNamed(true))) return;
   throw new AppError('OWNER_NOT_NAMED', {
     what: 'This request is only for owners with a confirmed name, and the pseudonym of this dataset has none.',

@@ -45,13 +45,13 @@ const mutex = createKeyedQueue<LocalHome>();
 
 /** Returns the confirmed names for display. While offline, it uses the cached names and the stored index of the chain. */
 export async function confirmedNames(
-  participant: TradingHome,
+  openHome: TradingHome,
   { addresses, refresh = false }: RequestOf<'person.confirmed'> = {},
 ): Promise<ConfirmedNameView[]> {
   if (addresses?.length === 0) return [];
-  const directory = await readDirectory(participant, refresh);
-  const read = () => participant.index.reading(() => validEntries(participant, directory, addresses), { orOld: true });
-  return (await whileOnline(read, [])).map((entry) => describeNameEntry(entry, authorityCount(participant)));
+  const directory = await readDirectory(openHome, refresh);
+  const read = () => openHome.index.reading(() => validEntries(openHome, directory, addresses), { orOld: true });
+  return (await whileOnline(read, [])).map((entry) => describeNameEntry(entry, authorityCount(openHome)));
 }
 
 export function authorityCount({ network }: LocalHome): number {
@@ -77,38 +77,38 @@ export async function validEntries({ chain }: ReadingHome, { entries }: Director
 }
 
 /** Returns the cached names. First refreshes them from the storage nodes if they are old, or if `refresh` is set. */
-export function readDirectory(participant: TradingHome, refresh: boolean): Promise<Directory> {
-  const { network, clock } = participant;
-  return mutex(participant, async () => {
-    const stored = await load(participant);
-    if (network.authorities === undefined || participant.pseudonyms.length === 0) return stored;
+export function readDirectory(openHome: TradingHome, refresh: boolean): Promise<Directory> {
+  const { network, clock } = openHome;
+  return mutex(openHome, async () => {
+    const stored = await load(openHome);
+    if (network.authorities === undefined || openHome.pseudonyms.length === 0) return stored;
     const isFresh = Math.abs(clock.nowMs() - stored.readAtMs) < (stored.isComplete ? FRESH_MS : RETRY_MS);
     if (isFresh && !refresh) return stored;
 
     const entries = [...stored.entries];
     const checkedBefore = new Set(stored.checked);
     const checked = new Set<string>();
-    const isComplete = await readNodes(participant, TIMEOUT_MS, (entry) => {
+    const isComplete = await readNodes(openHome, TIMEOUT_MS, (entry) => {
       const copy = hash('sha256', JSON.stringify(entry), 'base64');
       if (!checkedBefore.has(copy) && !checked.has(copy)) merge(network, entries, entry);
       checked.add(copy);
     });
     const directory = { ...stored, readAtMs: clock.nowMs(), isComplete, entries, checked: [...checked] };
-    await save(participant, directory);
+    await save(openHome, directory);
     return directory;
   });
 }
 
 /** Sends an entry to the storage nodes, signed with the `keys` of its pseudonym. @throws AppError `NAMES_UNSUPPORTED`, or a node's error */
-export async function publishName(participant: TradingHome, keys: PseudonymKeys, entry: NameEntry): Promise<void> {
-  const sources = { ...catalogueSources(participant, 0), proxies: participant.proxies(keys) };
+export async function publishName(openHome: TradingHome, keys: PseudonymKeys, entry: NameEntry): Promise<void> {
+  const sources = { ...catalogueSources(openHome, 0), proxies: openHome.proxies(keys) };
   const failure = await sendToProxies(sources, (node) => node.putName(entry));
   if (failure !== undefined) throw failure.code === 'NOT_FOUND' ? namesUnsupported() : failure;
-  await mutex(participant, async () => {
-    const stored = await load(participant);
+  await mutex(openHome, async () => {
+    const stored = await load(openHome);
     const entries = [...stored.entries];
-    merge(participant.network, entries, entry);
-    await save(participant, { ...stored, entries });
+    merge(openHome.network, entries, entry);
+    await save(openHome, { ...stored, entries });
   });
 }
 
@@ -124,10 +124,10 @@ function merge(network: NameNetwork, entries: NameEntry[], copy: NameEntry): voi
   if (valid !== null) entries[position === -1 ? entries.length : position] = valid;
 }
 
-async function load(participant: LocalHome): Promise<Directory> {
-  const { network } = participant;
+async function load(openHome: LocalHome): Promise<Directory> {
+  const { network } = openHome;
   const signers = [network.contracts.entityRegistry, ...(network.authorities?.members ?? []).map(({ account }) => account)].join();
-  const stored = await participant.record(directoryDocument);
+  const stored = await openHome.record(directoryDocument);
   if (stored?.signers === signers) return stored;
   const entries = stored?.entries.flatMap((entry) => validEntry(network, entry) ?? []) ?? [];
   return { version: 1, signers, readAtMs: 0, isComplete: true, entries, checked: [] };

@@ -13,7 +13,7 @@ import { panelOf } from '../../../../sharing/authorities/panel.ts';
 import { currentSignatures, type NameEntry, nameDigest, validEntry } from '../../../../sharing/confirmed-name.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength, nameStates } from '../../../../sharing/enrolment.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import { publishedEntries } from './read-names.ts';
@@ -80,14 +80,14 @@ export async function saveRecord(home: LocalHome, record: NameRecord): Promise<N
  * Rebuilds the records of names that were published with this home's keys, for example on another computer.
  * Each entry carries the pseudonym's signed consent, so a storage node cannot invent a name.
  */
-export async function restoreNames(participant: Participant): Promise<void> {
-  const holders = await holdersIn(participant);
-  if (participant.network.authorities === undefined || holders.length === 0) return;
+export async function restoreNames(openHome: OpenHome): Promise<void> {
+  const holders = await holdersIn(openHome);
+  if (openHome.network.authorities === undefined || holders.length === 0) return;
   const addresses = holders.map(({ address }) => address);
-  const entries = await publishedEntries(participant, addresses);
+  const entries = await publishedEntries(openHome, addresses);
   for (const holder of holders)
     for (const entry of entries.filter(({ pseudonym }) => pseudonym === holder.address).slice(0, proxiesMax))
-      await adopt(participant, holder, entry);
+      await adopt(openHome, holder, entry);
 }
 
 async function adopt(home: LocalHome, holder: Holder, entry: NameEntry): Promise<void> {

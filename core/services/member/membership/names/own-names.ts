@@ -13,9 +13,9 @@ import { nameFixed } from '../../../../sharing/name-messages.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
 import { delegateCannot } from '../../home/delegation.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type Member, whileOnline } from '../../work/member.ts';
+import { aboutMembership, type MemberContext, whileOnline } from '../../work/member.ts';
 import { advanceName } from './confirm-name.ts';
 import {
   type Holder,
@@ -47,28 +47,26 @@ const notices = {
   },
 };
 
-export function openNaming(member: Member): Feature<'naming.'> {
-  const { participant, scheduler, changed } = member;
+export function openNaming(member: MemberContext): Feature<'naming.'> {
+  const { openHome, scheduler, changed } = member;
   const notice = { about: aboutMembership, title: say`Your name could not be published` };
   const task = scheduler.add({ name: 'own names', run: () => reconcile(member), notice, topics: ['identity'], isInterruptible: true });
   const restore = async () => {
-    await task.mutex(() => restoreNames(participant));
+    await task.mutex(() => restoreNames(openHome));
     task.wake();
     // A delegate learns of new signatures only from the storage nodes.
-    const isWaiting =
-      participant.delegate !== undefined && (await nameRecords(participant)).some((record) => !hasMajority(participant, record));
+    const isWaiting = openHome.delegate !== undefined && (await nameRecords(openHome)).some((record) => !hasMajority(openHome, record));
     return isWaiting ? SLOW_RETRY_MS : null;
   };
 
-  const views = (records: readonly NameRecord[]) =>
-    Promise.all(records.map((record) => namingView(participant, record, task.blockingError)));
+  const views = (records: readonly NameRecord[]) => Promise.all(records.map((record) => namingView(openHome, record, task.blockingError)));
   return {
     handlers: {
-      'naming.list': async () => views(await activeRecords(participant)),
-      'naming.plan': async (request) => views(await planNames(participant, request)),
+      'naming.list': async () => views(await activeRecords(openHome)),
+      'naming.plan': async (request) => views(await planNames(openHome, request)),
       'naming.request': async (request) => {
         const records = await task
-          .mutex(() => requestNames(participant, request))
+          .mutex(() => requestNames(openHome, request))
           .finally(() => {
             task.reset();
             task.wake(POLL_MS);
@@ -86,15 +84,15 @@ export function openNaming(member: Member): Feature<'naming.'> {
 }
 
 /** Validates a request, and returns the existing or new record for each chosen pseudonym and delegate. Stores nothing. */
-async function planNames(participant: Participant, request: RequestOf<'naming.plan'>): Promise<NameRecord[]> {
+async function planNames(openHome: OpenHome, request: RequestOf<'naming.plan'>): Promise<NameRecord[]> {
   const name = companyName(request.name);
-  if (participant.delegate !== undefined) throw delegateCannot();
-  if (participant.network.authorities === undefined) throw namesUnsupported();
-  const holders = await holdersIn(participant);
+  if (openHome.delegate !== undefined) throw delegateCannot();
+  if (openHome.network.authorities === undefined) throw namesUnsupported();
+  const holders = await holdersIn(openHome);
   const plan = async (kind: Holder['kind'], number: number) => {
     const holder = holders.find((own) => own.kind === kind && own.number === number);
-    if (holder === undefined || (await isRevoked(participant, holder))) throw holderUnusable();
-    const known = await recordOf(participant, holder);
+    if (holder === undefined || (await isRevoked(openHome, holder))) throw holderUnusable();
+    const known = await recordOf(openHome, holder);
     if (known?.name === name) return known;
     if (known !== undefined && isFixed(known)) throw nameFixed(holder.address);
     return newRecord(holder, name);
@@ -105,14 +103,14 @@ async function planNames(participant: Participant, request: RequestOf<'naming.pl
   ]);
 }
 
-async function requestNames(participant: Participant, request: RequestOf<'naming.request'>): Promise<NameRecord[]> {
+async function requestNames(openHome: OpenHome, request: RequestOf<'naming.request'>): Promise<NameRecord[]> {
   // `planNames` runs twice. The first call rejects wrong input before any service is asked.
   // The second also sees the names that another computer has published.
-  await planNames(participant, request);
-  await requireNameNodes(participant);
-  await restoreNames(participant);
+  await planNames(openHome, request);
+  await requireNameNodes(openHome);
+  await restoreNames(openHome);
   const records = [];
-  for (const record of await planNames(participant, request)) records.push(await advanceName(participant, record, 'request'));
+  for (const record of await planNames(openHome, request)) records.push(await advanceName(openHome, record, 'request'));
   return records;
 }
 
@@ -120,28 +118,28 @@ async function requestNames(participant: Participant, request: RequestOf<'naming
  * Advances the confirmation of every name, even if one fails, and returns when to run again. A name that all authorities have signed needs
  * no polling, because a change of authorities comes with a new network file, which restarts the program.
  */
-async function reconcile({ participant, host, changed }: Member): Promise<NextRun> {
-  const before = await activeRecords(participant);
+async function reconcile({ openHome, host, changed }: MemberContext): Promise<NextRun> {
+  const before = await activeRecords(openHome);
   const failures: unknown[] = [];
-  for (const record of before.filter(isWanted)) await reconcileName(participant, record).catch((error: unknown) => failures.push(error));
+  for (const record of before.filter(isWanted)) await reconcileName(openHome, record).catch((error: unknown) => failures.push(error));
 
-  const after = await activeRecords(participant);
+  const after = await activeRecords(openHome);
   if (!isDeepStrictEqual(before, after)) changed('identity', 'people');
   const moved = after.filter(({ holder, state }) => before.some((old) => old.holder.address === holder.address && old.state !== state));
   for (const state of new Set(moved.map((record) => record.state))) host.notify('notice', { about: aboutMembership, ...notices[state] });
   if (failures.length > 0) throw failures[0];
 
   if (after.some(({ state }) => state === 'pending')) return POLL_MS;
-  const isComplete = (record: NameRecord) => signersOf(participant, record).length === participant.network.authorities?.members.length;
+  const isComplete = (record: NameRecord) => signersOf(openHome, record).length === openHome.network.authorities?.members.length;
   return after.filter(isWanted).every(isComplete) ? null : SLOW_RETRY_MS;
 }
 
-async function reconcileName(participant: Participant, record: NameRecord): Promise<NameRecord> {
-  const isValid = hasMajority(participant, record);
-  if (participant.delegate !== undefined) return saveRecord(participant, { ...record, state: isValid ? 'confirmed' : 'pending' });
+async function reconcileName(openHome: OpenHome, record: NameRecord): Promise<NameRecord> {
+  const isValid = hasMajority(openHome, record);
+  if (openHome.delegate !== undefined) return saveRecord(openHome, { ...record, state: isValid ? 'confirmed' : 'pending' });
   // If the name has lost its majority, store that first, so the user is notified even if no authority answers.
-  const current = record.state === 'confirmed' && !isValid ? await saveRecord(participant, { ...record, state: 'pending' }) : record;
-  return advanceName(participant, current, 'poll');
+  const current = record.state === 'confirmed' && !isValid ? await saveRecord(openHome, { ...record, state: 'pending' }) : record;
+  return advanceName(openHome, current, 'poll');
 }
 
 /**
@@ -150,13 +148,13 @@ async function reconcileName(participant: Participant, record: NameRecord): Prom
  */
 const isWanted = (record: NameRecord) => record.state !== 'refused' || isFixed(record);
 
-async function activeRecords(participant: Participant): Promise<NameRecord[]> {
+async function activeRecords(openHome: OpenHome): Promise<NameRecord[]> {
   const live = [];
-  for (const record of await nameRecords(participant)) if (!(await isRevoked(participant, record.holder))) live.push(record);
+  for (const record of await nameRecords(openHome)) if (!(await isRevoked(openHome, record.holder))) live.push(record);
   return live;
 }
 
-async function isRevoked({ chain }: Participant, { address }: Holder): Promise<boolean> {
+async function isRevoked({ chain }: OpenHome, { address }: Holder): Promise<boolean> {
   return (await whileOnline(() => chain.entity(address), null))?.revoked === true;
 }
 

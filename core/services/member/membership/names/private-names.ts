@@ -10,7 +10,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { claimedName, PRIVATE_NAME_LENGTH_MAX } from '../../../../base/names.ts';
 import type { Sentence } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
-import { privateWords } from '../../../../operations/confirmed-names.ts';
+import { describePrivateName } from '../../../../operations/confirmed-names.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Claimed } from '../../../../sharing/listings/share-rules.ts';
@@ -32,8 +32,8 @@ type Origin = keyof typeof documentOf;
 const mutex = createKeyedQueue<LocalHome>();
 
 /** Loads the names of one origin. A damaged document is reported and treated as empty, so it does not block a delivery. */
-async function load(participant: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
-  return new Map((await participant.record(documentOf[origin]))?.names);
+async function load(openHome: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
+  return new Map((await openHome.record(documentOf[origin]))?.names);
 }
 
 function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>): Promise<void> {
@@ -44,71 +44,71 @@ function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>)
  * Returns the names of the confirmed partners, and of the delegates (unattended homes) that act for them.
  * If a partner has several shares, the name from the oldest share is used.
  */
-export async function partnerNames(participant: LocalHome): Promise<Map<Hex, string>> {
-  const names = await load(participant, 'partner');
-  const shares = (await storedListings(participant)).flatMap((kept) => kept.shares ?? []);
+export async function partnerNames(openHome: LocalHome): Promise<Map<Hex, string>> {
+  const names = await load(openHome, 'partner');
+  const shares = (await storedListings(openHome)).flatMap((kept) => kept.shares ?? []);
   for (const { confirmed, with: name } of shares.sort((left, right) => right.createdAtMs - left.createdAtMs))
     if (confirmed !== null && name !== '') names.set(confirmed.partner, name);
   return names;
 }
 
 /** Returns the names that the user has given, in a share or to an address. */
-export async function privateNames(participant: LocalHome): Promise<Map<Hex, string>> {
-  return new Map([...(await partnerNames(participant)), ...(await load(participant, 'typed'))]);
+export async function privateNames(openHome: LocalHome): Promise<Map<Hex, string>> {
+  return new Map([...(await partnerNames(openHome)), ...(await load(openHome, 'typed'))]);
 }
 
 /** Returns what the senders of invitations call themselves. */
-export function unconfirmedNames(participant: LocalHome): Promise<Map<Hex, string>> {
-  return load(participant, 'sender');
+export function unconfirmedNames(openHome: LocalHome): Promise<Map<Hex, string>> {
+  return load(openHome, 'sender');
 }
 
 /** Returns the label by which a message refers to an address, or null if the address has neither a private nor an unconfirmed name. */
-export async function privateLabel(participant: LocalHome, address: Hex): Promise<Sentence | null> {
-  const name = (await privateNames(participant)).get(address) ?? null;
-  return privateWords({ name, unconfirmedName: (await unconfirmedNames(participant)).get(address) });
+export async function privateLabel(openHome: LocalHome, address: Hex): Promise<Sentence | null> {
+  const name = (await privateNames(openHome)).get(address) ?? null;
+  return describePrivateName({ name, unconfirmedName: (await unconfirmedNames(openHome)).get(address) });
 }
 
 /** Stores the name that the user has typed for an address, or removes it if `name` is empty. Returns whether anything has changed. */
-export function saveTypedName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
-  return mutex(participant, async () => {
+export function saveTypedName(openHome: LocalHome, address: Hex, name: string): Promise<boolean> {
+  return mutex(openHome, async () => {
     // This fails for a damaged document, instead of replacing the user's names.
-    const names = new Map((await participant.documents.load(documentOf.typed))?.names);
+    const names = new Map((await openHome.documents.load(documentOf.typed))?.names);
     if ((names.get(address) ?? '') === name) return false;
     if (name === '') names.delete(address);
     else names.set(address, name);
-    await save(participant, 'typed', names);
+    await save(openHome, 'typed', names);
     return true;
   });
 }
 
 /** Stores the name of a confirmed partner for another of its addresses. Returns whether that address had none. */
-export function savePartnerName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
-  return saveIfUnnamed(participant, 'partner', address, name);
+export function savePartnerName(openHome: LocalHome, address: Hex, name: string): Promise<boolean> {
+  return saveIfUnnamed(openHome, 'partner', address, name);
 }
 
 /**
  * Gives `buyer` the name of a confirmed partner, if that partner has signed that the buyer acts for it.
  * Returns whether a new name was stored.
  */
-export async function nameDelegate(participant: LocalHome, buyer: Hex, claimed: Claimed | undefined): Promise<boolean> {
+export async function nameDelegate(openHome: LocalHome, buyer: Hex, claimed: Claimed | undefined): Promise<boolean> {
   if (claimed === undefined || claimed.claimant === buyer || claimed.claimant !== claimed.share.confirmed?.partner) return false;
-  return savePartnerName(participant, buyer, (await load(participant, 'typed')).get(claimed.claimant) ?? claimed.share.with);
+  return savePartnerName(openHome, buyer, (await load(openHome, 'typed')).get(claimed.claimant) ?? claimed.share.with);
 }
 
 /** Stores what a sender calls itself. Anybody can write an invitation, so a later one cannot rename the sender. */
-export function saveSenderName(participant: LocalHome, address: Hex, from: string): Promise<boolean> {
-  return saveIfUnnamed(participant, 'sender', address, claimedName(from));
+export function saveSenderName(openHome: LocalHome, address: Hex, from: string): Promise<boolean> {
+  return saveIfUnnamed(openHome, 'sender', address, claimedName(from));
 }
 
 /**
  * Stores a name for an address that has none of this origin, and returns whether it did.
  * A full disk is ignored, because a name must not block a delivery.
  */
-function saveIfUnnamed(participant: LocalHome, origin: Origin, address: Hex, name: string): Promise<boolean> {
-  return mutex(participant, async () => {
-    const names = await load(participant, origin);
+function saveIfUnnamed(openHome: LocalHome, origin: Origin, address: Hex, name: string): Promise<boolean> {
+  return mutex(openHome, async () => {
+    const names = await load(openHome, origin);
     if (name === '' || names.has(address)) return false;
-    await ifWritable(() => save(participant, origin, new Map(names).set(address, name)));
-    return (await load(participant, origin)).has(address);
+    await ifWritable(() => save(openHome, origin, new Map(names).set(address, name)));
+    return (await load(openHome, origin)).has(address);
   });
 }

@@ -21,8 +21,8 @@ import { catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-node
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
 
 /** Passes the unchecked entries of all nodes to `onEntry`. Returns whether so many nodes answered that no published name can be missing. */
-export async function readNodes(participant: TradingHome, timeoutMs: number, onEntry: (entry: NameEntry) => void): Promise<boolean> {
-  const { proxies, retired = [], quorum } = catalogueSources(participant, 0);
+export async function readNodes(openHome: TradingHome, timeoutMs: number, onEntry: (entry: NameEntry) => void): Promise<boolean> {
+  const { proxies, retired = [], quorum } = catalogueSources(openHome, 0);
   const timeout = responseTimeout(timeoutMs);
   const inTime = (node: CatalogueProxy) =>
     readNode(node, timeout, onEntry).catch((error: unknown) => (timeout.aborted ? false : Promise.reject(error)));
@@ -49,21 +49,21 @@ async function readNode(node: CatalogueProxy, signal: AbortSignal, onEntry: (ent
 }
 
 /** Returns the entries to which these pseudonyms have consented, also without a majority. @throws AppError `NAMES_UNREACHABLE` */
-export async function publishedEntries(participant: TradingHome, addresses: readonly Hex[]): Promise<NameEntry[]> {
+export async function publishedEntries(openHome: TradingHome, addresses: readonly Hex[]): Promise<NameEntry[]> {
   const found: NameEntry[] = [];
-  const isComplete = await readNodes(participant, PROXY_READ_TIMEOUT_MS, (entry) => {
-    if (addresses.includes(entry.pseudonym) && hasConsent(participant.network, entry)) found.push(entry);
+  const isComplete = await readNodes(openHome, PROXY_READ_TIMEOUT_MS, (entry) => {
+    if (addresses.includes(entry.pseudonym) && hasConsent(openHome.network, entry)) found.push(entry);
   });
   if (!isComplete) throw namesUnreachable();
   return found;
 }
 
 /** Checks that enough nodes can store names. @throws AppError `NAMES_UNSUPPORTED`, or the error of a node that does not answer */
-export async function requireNameNodes(participant: TradingHome): Promise<void> {
-  const { quorum } = catalogueSources(participant, 0);
+export async function requireNameNodes(openHome: TradingHome): Promise<void> {
+  const { quorum } = catalogueSources(openHome, 0);
   const failures: AppError[] = [];
   let updated = 0;
-  for await (const response of resultsOf(participant.proxies(participant.keysOf(0)), (node, _, signal) => node.rules(signal))) {
+  for await (const response of resultsOf(openHome.proxies(openHome.keysOf(0)), (node, _, signal) => node.rules(signal))) {
     if ('failure' in response) failures.push(response.failure);
     else if (response.value.includes(NAME_RULE)) updated++;
     if (updated >= quorum) return;

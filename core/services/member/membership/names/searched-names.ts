@@ -3,15 +3,15 @@
  * that the network's authorities have confirmed.
  */
 
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { confirmedNames } from './directory.ts';
 import { privateNames, unconfirmedNames } from './private-names.ts';
 
 /** Returns the text by which a search finds each person: all of its names. */
-export async function searchedNames({ participant }: Member): Promise<Map<string, string>> {
-  const names: Map<string, string> = await privateNames(participant);
-  const confirmed = (await confirmedNames(participant)).map(({ address, name }) => [address, name] as const);
-  for (const [address, name] of [...(await unconfirmedNames(participant)), ...confirmed])
+export async function searchedNames({ openHome }: MemberContext): Promise<Map<string, string>> {
+  const names: Map<string, string> = await privateNames(openHome);
+  const confirmed = (await confirmedNames(openHome)).map(({ address, name }) => [address, name] as const);
+  for (const [address, name] of [...(await unconfirmedNames(openHome)), ...confirmed])
     names.set(address, `${names.get(address) ?? ''} ${name}`);
   return names;
 }

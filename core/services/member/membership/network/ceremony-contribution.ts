@@ -29,7 +29,7 @@ import { addContribution } from '../../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
 import { Workspace } from '../../../ceremony/workspace.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 
 const ownSchema = z.object({
   ...contributorSchema.shape,
@@ -46,24 +46,24 @@ interface CeremonyState {
   readonly dropped: boolean;
 }
 
-export async function ceremonyState(participant: Participant): Promise<CeremonyState> {
-  const open = (await findCeremony(participant.network))?.open ?? null;
-  const own = open && (await confirmListed(participant, open));
+export async function ceremonyState(openHome: OpenHome): Promise<CeremonyState> {
+  const open = (await findCeremony(openHome.network))?.open ?? null;
+  const own = open && (await confirmListed(openHome, open));
   const isReplayed = (code: string) => open !== null && listsInOpenPhase(open, code) && code !== own?.code;
-  const mine = (await participant.records(contributionDocument)).map(({ code }) => code).filter((code) => !isReplayed(code));
-  const dropped = (open?.isRehearsal === false && (await isMissingFrom(participant, open))) || (await isDroppedFromKeys(participant));
+  const mine = (await openHome.records(contributionDocument)).map(({ code }) => code).filter((code) => !isReplayed(code));
+  const dropped = (open?.isRehearsal === false && (await isMissingFrom(openHome, open))) || (await isDroppedFromKeys(openHome));
   return { open, mine, dropped };
 }
 
 /** Looks for this member's contribution in the host's list for the open phase. If it is listed, marks it as accepted and returns it. */
-async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
+async function confirmListed(openHome: OpenHome, open: Hosted): Promise<Contributor | undefined> {
   // A dishonest host could list the member's code from another phase or ceremony. The member would then skip this phase,
   // which would lack the member's secret. So only a contribution made for this phase of this ceremony counts.
-  const own = (await participant.records(contributionDocument)).find(
+  const own = (await openHome.records(contributionDocument)).find(
     ({ phase, replaces, isRehearsal, code }) =>
       phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
   );
-  if (own?.isAccepted === false) await storeOwn(participant, { ...own, isAccepted: true });
+  if (own?.isAccepted === false) await storeOwn(openHome, { ...own, isAccepted: true });
   return own && contributorSchema.parse(own);
 }
 
@@ -71,20 +71,20 @@ function listsInOpenPhase({ phase, contributors }: Hosted, code: string): boolea
   return contributors.some((listed) => listed.phase === phase && listed.code === code);
 }
 
-function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): Promise<void> {
+function storeOwn({ documents }: OpenHome, own: z.infer<typeof ownSchema>): Promise<void> {
   return documents.save(contributionDocument(own.code.toLowerCase()), own);
 }
 
 /** Whether the network's newest proving keys lack a contribution of this member that their host had accepted. Works offline. */
-export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
-  const { network } = participant;
+export async function isDroppedFromKeys(openHome: OpenHome): Promise<boolean> {
+  const { network } = openHome;
   const ceremony = network.markets.at(-1)?.ceremony;
   const replaces = network.markets.map(keysId).findLast((id) => id !== keysId(network));
-  return ceremony !== undefined && replaces !== undefined && isMissingFrom(participant, { ...ceremony, replaces, phase: 2 });
+  return ceremony !== undefined && replaces !== undefined && isMissingFrom(openHome, { ...ceremony, replaces, phase: 2 });
 }
 
-async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
-  const all = await participant.records(contributionDocument);
+async function isMissingFrom(openHome: OpenHome, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
+  const all = await openHome.records(contributionDocument);
   const own = all.filter(({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal);
   const isListed = ({ code }: Contributor) => ceremony.contributors.some((listed) => listed.code === code);
   const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];
@@ -99,14 +99,14 @@ async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'r
  * @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*`
  */
 export async function contribute(
-  participant: Participant,
+  openHome: OpenHome,
   name: string,
   watch: CeremonyWatch = {},
 ): Promise<Contributor & Pick<Hosted, 'isRehearsal'>> {
   requireName(name.trim());
-  const signer = pseudonymSigner(participant.keysOf(participant.pseudonyms.at(-1)?.index ?? 0));
+  const signer = pseudonymSigner(openHome.keysOf(openHome.pseudonyms.at(-1)?.index ?? 0));
   const whenIdle = async () => {
-    const ceremony = await findCeremony(participant.network, signer);
+    const ceremony = await findCeremony(openHome.network, signer);
     if (!ceremony?.isWorking) return ceremony;
     // The host may still be checking the upload of an interrupted attempt.
     watch.onProgress?.(say`Waiting for the host`, 0);
@@ -117,25 +117,25 @@ export async function contribute(
 
   const { open, client } = found;
   const { replaces, isRehearsal } = open;
-  const space = workspaceOf(participant);
-  const store = (own: Contributor, isAccepted: boolean) => storeOwn(participant, { ...own, replaces, isRehearsal, isAccepted });
+  const space = workspaceOf(openHome);
+  const store = (own: Contributor, isAccepted: boolean) => storeOwn(openHome, { ...own, replaces, isRehearsal, isAccepted });
   const contribution = { open, client, space, name: name.trim(), store: (made: Contributor) => store(made, false) };
-  const own = (await confirmListed(participant, open)) ?? (await addContribution(contribution, watch));
+  const own = (await confirmListed(openHome, open)) ?? (await addContribution(contribution, watch));
   await store(own, true);
   await space.clear();
   return { ...own, isRehearsal };
 }
 
 /** Downloads the latest files of an open ceremony and runs the full check (checks.ts) on them. @throws AppError `CEREMONY_*` */
-export async function checkOpenCeremony(participant: Participant, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
+export async function checkOpenCeremony(openHome: OpenHome, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
   if (open.phase === 1 && open.contributors.length === 0) return;
-  const space = workspaceOf(participant);
+  const space = workspaceOf(openHome);
   requireListed((await checkFiles(space, open, watch)).contributors, open.contributors);
   await space.clear();
 }
 
-function workspaceOf(participant: Participant): Workspace {
-  return new Workspace(join(participant.home, 'ceremony'), participant.documents, participant);
+function workspaceOf(openHome: OpenHome): Workspace {
+  return new Workspace(join(openHome.home, 'ceremony'), openHome.documents, openHome);
 }
 
 function requireName(name: string): void {

@@ -4,12 +4,12 @@
  */
 import { english } from '../../../../base/sentence.ts';
 import { explainParts, troubledParts } from '../../../../operations/connection.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 
 /** The pause between two probes. It is shorter while a service has a problem, so the recovery is noticed soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };
 
-export function watchConnection({ participant: { connection }, scheduler, host, changed }: Member): void {
+export function watchConnection({ openHome: { connection }, scheduler, host, changed }: MemberContext): void {
   let reported = '';
   const run = async () => {
     await connection.probe();

@@ -12,7 +12,7 @@ import { trustOf } from '../../../network/trust-view.ts';
 import { networkMakesBlocks } from '../../../network/validator-survey.ts';
 import { hasAnswered, VALID_MS } from '../../home/connection-rules.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 
 /** How long the chain's time is estimated from the local clock before it is read again. */
@@ -37,8 +37,8 @@ export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexS
 }
 
 /** Returns the handler of `network.status`. A window asks often, so new blocks must cause no further calls to the chain. */
-export function networkStatusHandler({ participant, warnings }: Member): Handlers<'network.status'>['network.status'] {
-  const { network, clock, index, connection } = participant;
+export function networkStatusHandler({ openHome, warnings }: MemberContext): Handlers<'network.status'>['network.status'] {
+  const { network, clock, index, connection } = openHome;
   let chainClock: { readonly seconds: number; readonly atMs: number; readonly aheadSeconds: number } | undefined;
   let reportedBlock: number | null | undefined;
 
@@ -49,7 +49,7 @@ export function networkStatusHandler({ participant, warnings }: Member): Handler
     const ahead = clock.nowMs() / 1000 - (chainClock?.seconds ?? 0) - sinceMs / 1000;
     if (chainClock === undefined || sinceMs > CLOCK_MS || Math.abs(ahead - chainClock.aheadSeconds) > 5) {
       const askedMs = performance.now();
-      const seconds = await participant.blockClock.nowSeconds();
+      const seconds = await openHome.blockClock.nowSeconds();
       // Assume that the node read its clock halfway between our request and its response.
       const halfMs = (performance.now() - askedMs) / 2;
       chainClock = { seconds, atMs: askedMs + halfMs, aheadSeconds: Math.round((clock.nowMs() - halfMs) / 1000) - seconds };
@@ -67,7 +67,7 @@ export function networkStatusHandler({ participant, warnings }: Member): Handler
 
   const readChain = async (isCommand: boolean) => {
     // A window does not wait for the first reading of the chain's history.
-    if (isCommand || index.status().checkedAtMs !== null) await whileOnline(() => participant.trade.blockSeconds(), undefined);
+    if (isCommand || index.status().checkedAtMs !== null) await whileOnline(() => openHome.trade.blockSeconds(), undefined);
     const isAnswering = (isCommand ? connection.view() : await connection.recentView()).chain.state === 'working';
     const { block, blockSeconds, trouble } = index.status();
     const [clockAheadSeconds, blocks] = await Promise.all([
@@ -80,7 +80,7 @@ export function networkStatusHandler({ participant, warnings }: Member): Handler
 
   return async ({ readsClock }, { isCommand = false }) => {
     if (readsClock) chainClock = undefined;
-    const [chain, responding] = await Promise.all([readChain(isCommand), participant.reachableServices()]);
+    const [chain, responding] = await Promise.all([readChain(isCommand), openHome.reachableServices()]);
     const view = connection.view();
     return {
       name: network.name,

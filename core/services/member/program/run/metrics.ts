@@ -18,7 +18,7 @@ import type { Call } from '../../work/member.ts';
  */
 const OFFLINE_TIMEOUT_MS = 4000;
 
-const helps = {
+const helpTexts = {
   member_unreadable: 'Whether the metrics of this part could not be read.',
   member_connection: 'Whether the chain, the authorities or the storage nodes are in this state.',
   member_connection_last_answer_timestamp_seconds: 'When one of their hosts last answered this program.',
@@ -45,7 +45,7 @@ const helps = {
   disk_free_bytes: 'Free space on the disk that holds the home folder.',
 };
 
-type Put = (name: keyof typeof helps | `chain_${string}`, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
+type Put = (name: keyof typeof helpTexts | `chain_${string}`, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
@@ -120,7 +120,7 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
   const registry = new Registry();
   const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
   const gauges = new Map(
-    [...Object.entries(helps), ...verificationGauges].map(([name, help]) => [
+    [...Object.entries(helpTexts), ...verificationGauges].map(([name, help]) => [
       name,
       new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] }),
     ]),

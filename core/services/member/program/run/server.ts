@@ -16,7 +16,7 @@ import { type OperationName, operations } from '../../../../operations/table.ts'
 import { type CallContext, faultText } from '../../../hosting/link.ts';
 import { warnOfAuthority } from '../../membership/network/handlers.ts';
 import { sealingTask } from '../../work/conversion-task.ts';
-import type { Call, Member } from '../../work/member.ts';
+import type { Call, MemberContext } from '../../work/member.ts';
 import { prepareForCommand } from '../program.ts';
 import { ReopeningProgram } from '../reopening-program.ts';
 import { type Log, loggingHost } from './log.ts';
@@ -42,7 +42,7 @@ export async function runMember(
     log('warning', { text: typeof warning === 'string' ? warning : `${warning.code} ${warning.text.what}` });
   const warn: Warn = (warning) => (callers.getStore()?.warn ?? logWarning)(warning);
   const host = loggingHost(log, warn);
-  const warnings: Member['warnings'] = new Map();
+  const warnings: MemberContext['warnings'] = new Map();
   const onFaultyAuthority = (company: string, warning: Sentence) => {
     warnOfAuthority(warnings, host)(company, warning);
     warn(english(warning));

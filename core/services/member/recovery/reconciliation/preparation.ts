@@ -4,7 +4,7 @@
  * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9).
  */
 import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connect.ts';
-import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../../../adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
@@ -17,7 +17,7 @@ import { type Network, networkFileHash } from '../../../../sharing/network-file.
 import { keepsContracts } from '../../../../sharing/network-succession.ts';
 import { trustIn } from '../../../network/home-trust.ts';
 import { fileInForce, type HeldNetwork, networkIn, requireKnownContracts } from '../../../network/renewal.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 
 /**
@@ -25,23 +25,23 @@ import { delegatesIn } from '../../membership/delegates/records.ts';
  * Otherwise returns undefined, and the caller must reopen the program.
  * @throws AppError `CHAIN_*`, `NETWORK_*`
  */
-export async function prepare(participant: Participant, signal: AbortSignal): Promise<HeldNetwork | undefined> {
-  const { index, memory, outbox, network, home, access } = participant;
+export async function prepare(openHome: OpenHome, signal: AbortSignal): Promise<HeldNetwork | undefined> {
+  const { index, memory, outbox, network, home, access } = openHome;
   const { provider } = index;
-  await fillAllNonces(participant, provider, signal);
+  await fillAllNonces(openHome, provider, signal);
   await index.tablesDespiteLoss();
   const { loss } = memory;
   // Repeat this, because reading the chain above may have revealed a second loss of blocks.
-  await fillAllNonces(participant, provider, signal);
+  await fillAllNonces(openHome, provider, signal);
 
   const held = await networkIn(home);
   const trust = trustIn(home);
-  const current = await fileInForce({ ...held, signer: participant.membership.identity.networkSigner }, { trust, access, signal });
-  if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(participant, provider, current.network))) {
+  const current = await fileInForce({ ...held, signer: openHome.membership.identity.networkSigner }, { trust, access, signal });
+  if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(openHome, provider, current.network))) {
     requireSameNetwork(held, current);
     await requireOnChain(current.network, { trust, access });
     if (current.network.serial <= network.serial || !keepsContracts(held, current.network)) return current;
-    await participant.replaceNetworkFile(current.text);
+    await openHome.replaceNetworkFile(current.text);
     return undefined;
   }
 
@@ -55,9 +55,9 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
  * Verifies an older network file that the user has chosen, and switches to it. The program must be reopened afterwards.
  * @throws AppError `CHAIN_*`, `NETWORK_*`
  */
-export async function revertToFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
-  const { index, memory, membership, clock, access } = participant;
-  const held = await networkIn(participant.home);
+export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal: AbortSignal): Promise<void> {
+  const { index, memory, membership, clock, access } = openHome;
+  const held = await networkIn(openHome.home);
   requireSameNetwork(held, file);
   // The file is not verified yet, so its own checkpoint must not vouch for it.
   const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
@@ -71,8 +71,8 @@ export async function revertToFile(participant: Participant, file: HeldNetwork, 
     if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
     await requireOnChain(network, { access });
 
-    await fillAllNonces(participant, provider, signal);
-    if (await dropsPurchases(participant, provider, network))
+    await fillAllNonces(openHome, provider, signal);
+    if (await dropsPurchases(openHome, provider, network))
       throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
 
     const own = index.provider.follower as Follower;
@@ -81,7 +81,7 @@ export async function revertToFile(participant: Participant, file: HeldNetwork, 
     const hasLostAnchor = dropCheckpoint || !(await isOnChain(own.anchor));
     await memory.noteLoss(index.status().blockSeconds ?? 0);
     if (hasLostAnchor) await own.reset({ dropCheckpoint });
-    await participant.replaceNetworkFile(file.text);
+    await openHome.replaceNetworkFile(file.text);
   } finally {
     provider.destroy();
   }
@@ -91,8 +91,8 @@ export async function revertToFile(participant: Participant, file: HeldNetwork, 
  * Uses up every nonce that the home has signed.
  * Pending transactions then count as replaced, so the workflows that sent them decide again what to do.
  */
-async function fillAllNonces(participant: Participant, provider: ChainProvider, signal: AbortSignal): Promise<void> {
-  const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = participant;
+async function fillAllNonces(openHome: OpenHome, provider: ChainProvider, signal: AbortSignal): Promise<void> {
+  const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = openHome;
   const pending = await outbox.pendingTransactions();
   // The accounts of delegates (the member's unattended homes) are included, because the member signs with a delegate's key when it ends
   // that delegate.
@@ -119,14 +119,16 @@ export function lostMarkets(held: Network, older: Network): Hex[] {
 }
 
 /** Whether the older file lacks a market on which the member has bought. The home would miss that purchase, and pay again. */
-const dropsPurchases = asking(async ({ network, pseudonyms }: Participant, provider: ChainProvider, older: Network): Promise<boolean> => {
-  const markets = lostMarkets(network, older);
-  const codes = await Promise.all(markets.map((address) => provider.getCode(address)));
-  if (codes.every((code) => code === '0x')) return false;
-  const index = new ChainIndex(provider, { network }, null);
-  const bought = index.offers({ markets, buyers: pseudonyms.map(({ address }) => address), states: ['sold', 'paid'] }, { limit: 0 });
-  return (await bought.finally(() => index.close())).total > 0;
-});
+const dropsPurchases = withChainErrors(
+  async ({ network, pseudonyms }: OpenHome, provider: ChainProvider, older: Network): Promise<boolean> => {
+    const markets = lostMarkets(network, older);
+    const codes = await Promise.all(markets.map((address) => provider.getCode(address)));
+    if (codes.every((code) => code === '0x')) return false;
+    const index = new ChainIndex(provider, { network }, null);
+    const bought = index.offers({ markets, buyers: pseudonyms.map(({ address }) => address), states: ['sold', 'paid'] }, { limit: 0 });
+    return (await bought.finally(() => index.close())).total > 0;
+  },
+);
 
 export function olderFileRefused(what: Sentence): AppError {
   return new AppError('NETWORK_FILE_NOT_APPROVED', {

@@ -16,7 +16,7 @@ import { type HeldNetwork, networkIn } from '../../../network/renewal.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type Handlers, type Member, ownTopics } from '../../work/member.ts';
+import { aboutMembership, type Handlers, type MemberContext, ownTopics } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { lostMarkets, olderFileRefused, prepare, revertToFile } from './preparation.ts';
 import { repeaters } from './repeating.ts';
@@ -26,14 +26,14 @@ import { clearRepaid, unpaidViews } from './unpaid.ts';
 const POLL_MS = 60_000;
 
 export class Reconciliation implements Feature<'reconciliation.'> {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #task: Task;
   readonly #saving = createQueue();
   #olderFile: HeldNetwork | undefined;
   /** True once the app or command has been asked to reopen the program. From then on, this program's network file may be outdated. */
   #isReplaced = false;
 
-  constructor(member: Member) {
+  constructor(member: MemberContext) {
     this.#member = member;
     this.#task = member.scheduler.add({
       name: 'reconciliation',
@@ -54,11 +54,11 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       return {};
     },
     'reconciliation.useFile': async ({ path }, { signal }) => {
-      const { participant } = this.#member;
-      requireValidators(participant.network);
+      const { openHome } = this.#member;
+      requireValidators(openHome.network);
       const text = await textFile(path, say`the file of the restored network`);
       await this.#task.mutex(async () => {
-        await revertToFile(participant, { ...readNetworkFile(text), text }, signal);
+        await revertToFile(openHome, { ...readNetworkFile(text), text }, signal);
         this.#reopen();
       });
       return {};
@@ -70,25 +70,25 @@ export class Reconciliation implements Feature<'reconciliation.'> {
   };
 
   begin(): void {
-    const { participant, changed } = this.#member;
-    participant.memory.onLoss(() => {
+    const { openHome, changed } = this.#member;
+    openHome.memory.onLoss(() => {
       changed('network');
       this.#task.wake();
     });
     // If the loss is still marked as prepared, resetting the documents has failed.
     // We pause before the next attempt, because the program would otherwise reopen in a tight loop.
-    this.#task.start(participant.memory.loss?.isPrepared ? POLL_MS : 0);
+    this.#task.start(openHome.memory.loss?.isPrepared ? POLL_MS : 0);
   }
 
   async #advance(caller: Caller): Promise<NextRun> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     if (this.#isReplaced) return null;
-    if (participant.memory.loss !== null) {
+    if (openHome.memory.loss !== null) {
       await this.#prepare(caller.signal);
       return POLL_MS;
     }
 
-    const report = await storedReport(participant);
+    const report = await storedReport(openHome);
     if (report === undefined) return null;
     if (report.notice === 'due') {
       this.#notify(
@@ -97,12 +97,12 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       await this.#change((stored) => ({ ...stored, notice: 'sent' }));
     }
     await this.#repeat(report, caller);
-    return (await clearRepaid(participant)) > 0 ? POLL_MS : null;
+    return (await clearRepaid(openHome)) > 0 ? POLL_MS : null;
   }
 
   async #prepare(signal: AbortSignal): Promise<void> {
     const before = this.#olderFile;
-    this.#olderFile = await prepare(this.#member.participant, signal);
+    this.#olderFile = await prepare(this.#member.openHome, signal);
     if (this.#olderFile === undefined) this.#reopen();
     else if (before?.text !== this.#olderFile.text)
       this.#notify(say`Trading waits until you accept its older network file, in the app or with "vouchsafe network reconcile".`);
@@ -110,12 +110,12 @@ export class Reconciliation implements Feature<'reconciliation.'> {
 
   /** Accepts the older network file that has this code. Safe to repeat. */
   async #accept(code: string, signal: AbortSignal): Promise<void> {
-    const { participant } = this.#member;
-    if (participant.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
-    const { text } = this.#olderFile ?? (await networkIn(participant.home));
+    const { openHome } = this.#member;
+    if (openHome.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
+    const { text } = this.#olderFile ?? (await networkIn(openHome.home));
     if (!isSameCode(code, networkFileCode(text))) throw olderFileRefused(say`The code that you entered does not match the network's file.`);
     if (this.#olderFile === undefined) return;
-    await participant.replaceNetworkFile(text);
+    await openHome.replaceNetworkFile(text);
     this.#reopen();
   }
 
@@ -144,10 +144,10 @@ export class Reconciliation implements Feature<'reconciliation.'> {
   }
 
   #change(next: (report: Report) => Report): Promise<void> {
-    const { participant, changed } = this.#member;
+    const { openHome, changed } = this.#member;
     return this.#saving(async () => {
-      const report = await storedReport(participant);
-      if (report !== undefined) await saveReport(participant, next(report));
+      const report = await storedReport(openHome);
+      if (report !== undefined) await saveReport(openHome, next(report));
       changed('network', ...ownTopics);
     });
   }
@@ -161,18 +161,18 @@ export class Reconciliation implements Feature<'reconciliation.'> {
   }
 
   async #view(): Promise<ReconciliationView> {
-    const { participant } = this.#member;
-    const { loss } = participant.memory;
-    const report = loss === null ? await storedReport(participant) : undefined;
+    const { openHome } = this.#member;
+    const { loss } = openHome.memory;
+    const report = loss === null ? await storedReport(openHome) : undefined;
     const { datasets = [], requests = [], offers = [], purchases = [] } = report ?? {};
     return {
       state: loss === null ? stateOf(report) : this.#olderFile === undefined ? 'checking' : 'needs-consent',
       foundAtMs: (loss ?? report)?.foundAtMs ?? null,
       isDismissed: report?.notice === 'dismissed',
-      olderFile: this.#olderFile === undefined ? null : olderFileView(participant.network, this.#olderFile),
+      olderFile: this.#olderFile === undefined ? null : olderFileView(openHome.network, this.#olderFile),
       lost: { dataset: datasets.length, request: requests.length, offer: offers.length, purchase: purchases.length },
       lostOffers: offers,
-      unpaid: loss === null ? await unpaidViews(participant) : [],
+      unpaid: loss === null ? await unpaidViews(openHome) : [],
       obstacle: this.#task.blockingError,
     };
   }

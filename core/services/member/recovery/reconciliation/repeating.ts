@@ -16,75 +16,75 @@ import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts
 import { uploadFiles } from '../../../../sharing/trade/offer-workflow.ts';
 import type { SaleProxy } from '../../../../sharing/trade/ports.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
-import { bring } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';
 import { closeRequest } from '../../buying/requests/close-request.ts';
 import { requests } from '../../buying/requests/publish-request.ts';
 import { loadDeletion, newDeletion, saveDeletion, unfinishedDeletions } from '../../data/datasets/deletion-records.ts';
 import { deletionFinder } from '../../data/datasets/node-deletion.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { enrolDelegate, withMutex } from '../../membership/delegates/maintenance.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import { feedDocument } from '../../selling/feeds/records.ts';
 import { withdrawOffer } from '../../selling/offers/withdrawal.ts';
 import type { JobName } from '../../work/agenda/stored-jobs.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import type { RepeatStep, Report } from './report.ts';
 
-type Step = (member: Member, report: Report, caller: Caller) => Promise<void>;
+type Step = (member: MemberContext, report: Report, caller: Caller) => Promise<void>;
 
 /**
  * The function for each step. `stops` withdraws unwanted offers and closes requests again.
  * `grants` checks that the storage nodes can still deliver the running offers.
  */
 export const repeaters: Readonly<Record<RepeatStep, Step>> = {
-  async stops({ participant }, report) {
-    for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
-      if (report.unwanted.includes(String(offer.offerId))) await withdrawOffer(participant, offer, pseudonymIndex);
-    for (const work of await requests(participant))
-      if (work.state === 'published' && work.isClosed && (await participant.trade.request(work.requestId)) !== null)
-        await closeRequest(participant, work);
+  async stops({ openHome }, report) {
+    for (const { offer, pseudonymIndex } of await earlierOffers(openHome, report))
+      if (report.unwanted.includes(String(offer.offerId))) await withdrawOffer(openHome, offer, pseudonymIndex);
+    for (const work of await requests(openHome))
+      if (work.state === 'published' && work.isClosed && (await openHome.trade.request(work.requestId)) !== null)
+        await closeRequest(openHome, work);
   },
 
-  async confirmations({ participant }, { purchases }, { signal }) {
+  async confirmations({ openHome }, { purchases }, { signal }) {
     for (const offerId of purchases) {
-      const work = await loadPurchase(participant, offerId);
+      const work = await loadPurchase(openHome, offerId);
       if (work?.state !== 'ended' || work.outcome !== 'paid') continue;
-      const offer = await participant.trade.offer(BigInt(offerId));
+      const offer = await openHome.trade.offer(BigInt(offerId));
       if (offer?.state !== 'sold') continue;
-      const tools = tradeTools(participant, { signal }, offer.market);
-      const { account } = participant.keysOf(work.pseudonymIndex);
+      const tools = tradeTools(openHome, { signal }, offer.market);
+      const { account } = openHome.keysOf(work.pseudonymIndex);
       const hasEnded = async () => (await endOf(tools, offer.offerId, account)) !== undefined;
       const call = { contract: 'tradeMarket', method: 'confirm', arguments: [offerId] } as const;
-      await bring(hasEnded, () => tools.outbox.perform(`confirm-${offerId}`, account, call, signal));
+      await submitOrAcceptDone(hasEnded, () => tools.outbox.perform(`confirm-${offerId}`, account, call, signal));
     }
   },
 
-  async grants({ participant }, report, { signal }) {
-    for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
-      await secureOffer(participant, offer, pseudonymIndex, signal);
+  async grants({ openHome }, report, { signal }) {
+    for (const { offer, pseudonymIndex } of await earlierOffers(openHome, report))
+      await secureOffer(openHome, offer, pseudonymIndex, signal);
   },
 
   async deletions(member, _, caller) {
-    for (const id of await unfinishedDeletions(member.participant.documents)) await runJob(member, { kind: 'deletion', id }, caller);
+    for (const id of await unfinishedDeletions(member.openHome.documents)) await runJob(member, { kind: 'deletion', id }, caller);
   },
 
-  async enrolments({ participant }, _, { signal }) {
-    const { membership, chain, documents } = participant;
+  async enrolments({ openHome }, _, { signal }) {
+    const { membership, chain, documents } = openHome;
     await membership.enrolLost();
-    if (participant.delegate !== undefined) return;
-    await withMutex(participant, async () => {
+    if (openHome.delegate !== undefined) return;
+    await withMutex(openHome, async () => {
       for (const record of await delegatesIn(documents))
-        if (record.state === 'working' && (await chain.entity(record.address)) === null) await enrolDelegate(participant, record, signal);
+        if (record.state === 'working' && (await chain.entity(record.address)) === null) await enrolDelegate(openHome, record, signal);
     });
   },
 
   async publications(member, report, caller) {
     for (const id of report.requests) await runJob(member, { kind: 'requirement', id }, caller);
-    for (const id of report.datasets) if (await hasDataset(member.participant, id)) await runJob(member, { kind: 'dataset', id }, caller);
+    for (const id of report.datasets) if (await hasDataset(member.openHome, id)) await runJob(member, { kind: 'dataset', id }, caller);
   },
 
   /**
@@ -92,19 +92,19 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
    * The home has no record of them, so we search the chain.
    */
   async retention(member, _, caller) {
-    const { participant } = member;
-    const { documents, chain, clock } = participant;
-    const history = createChainHistory(participant.index);
-    const isDeleted = deletionFinder(participant);
-    const feeds = await participant.records(feedDocument);
+    const { openHome } = member;
+    const { documents, chain, clock } = openHome;
+    const history = createChainHistory(openHome.index);
+    const isDeleted = deletionFinder(openHome);
+    const feeds = await openHome.records(feedDocument);
     for (const [pseudonymIndex, own] of Map.groupBy(feeds, (feed) => feed.pseudonymIndex)) {
-      const keys = participant.keysOf(pseudonymIndex);
+      const keys = openHome.keysOf(pseudonymIndex);
       for (const { datasetId, transactionHash } of await history.records(keys.account.address)) {
         caller.signal.throwIfAborted();
-        if ((await hasDataset(participant, datasetId)) || (await loadDeletion(documents, datasetId)) || (await isDeleted(keys, datasetId)))
+        if ((await hasDataset(openHome, datasetId)) || (await loadDeletion(documents, datasetId)) || (await isDeleted(keys, datasetId)))
           continue;
 
-        const salt = await history.saltIn(transactionHash, (words) => datasetIdOf(keys.account.address, words) === datasetId);
+        const salt = await history.saltIn(transactionHash, (candidate) => datasetIdOf(keys.account.address, candidate) === datasetId);
         const feed = salt && own.find(({ listingId, goneBefore }) => (periodOfSalt(listingId, salt) ?? Infinity) < goneBefore);
         const record = await chain.dataRecord(datasetId);
         if (!feed || record === null) continue;
@@ -117,7 +117,7 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
   },
 };
 
-function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean> {
+function hasDataset({ documents }: OpenHome, datasetId: Hex): Promise<boolean> {
   return hasDocument(documents, datasetDocument(datasetId));
 }
 
@@ -125,7 +125,7 @@ function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean
  * Queues a job. A single command has no background work, so it runs the job and waits for it.
  * If the job is refused, its error is logged, and the other jobs continue.
  */
-async function runJob({ agenda, host }: Member, job: JobName, caller: Caller): Promise<void> {
+async function runJob({ agenda, host }: MemberContext, job: JobName, caller: Caller): Promise<void> {
   if (!caller.isCommand) return agenda.add(job);
   await agenda.attend(job, caller).catch((error: unknown) => {
     if (!isAppError(error) || isTransient(error)) throw error;
@@ -135,7 +135,7 @@ async function runJob({ agenda, host }: Member, job: JobName, caller: Caller): P
 }
 
 /** Returns the member's open and sold offers that already existed when the home was compared with the restored chain. */
-async function earlierOffers({ index, pseudonyms }: Participant, { block }: Report) {
+async function earlierOffers({ index, pseudonyms }: OpenHome, { block }: Report) {
   const found = [];
   for (const { index: pseudonymIndex, address } of pseudonyms)
     for (const offer of (await index.offers({ owners: [address], states: ['open', 'sold'] })).items)
@@ -147,19 +147,19 @@ async function earlierOffers({ index, pseudonyms }: Participant, { block }: Repo
  * Handles an offer whose re-encryption key (its grant) the storage nodes have lost. The offer is withdrawn, or its files are uploaded again
  * if it is already sold. Otherwise a buyer could get both the dataset's key and a refund, because the judges would lack the file.
  */
-async function secureOffer(participant: Participant, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
-  const tools = tradeTools(participant, { signal }, offer.market);
-  const nodes = tools.proxies(participant.keysOf(pseudonymIndex));
+async function secureOffer(openHome: OpenHome, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
+  const tools = tradeTools(openHome, { signal }, offer.market);
+  const nodes = tools.proxies(openHome.keysOf(pseudonymIndex));
   const failures = new Map<SaleProxy, AppError>();
   for await (const response of resultsOf(nodes, (node, _, ended) => node.saleGrant(offer.offerId, ended)))
     if ('failure' in response) failures.set(nodes[response.position] as SaleProxy, response.failure);
-  if (nodes.length - failures.size >= tools.place.market.threshold) return;
+  if (nodes.length - failures.size >= tools.deployment.market.threshold) return;
 
   const lacking = nodes.filter((node) => failures.get(node)?.code === 'PROXY_GRANT_UNKNOWN');
   if (lacking.length === 0) throw failureToReport([...failures.values()]);
-  if ((await withdrawOffer(participant, offer, pseudonymIndex)) !== undefined) return;
-  const dataset = await participant.documents.load(datasetDocument(offer.datasetId));
+  if ((await withdrawOffer(openHome, offer, pseudonymIndex)) !== undefined) return;
+  const dataset = await openHome.documents.load(datasetDocument(offer.datasetId));
   if (dataset?.state !== 'ready') return;
-  const ciphertextPath = (await participant.tables).ciphertextPath(offer.datasetId);
+  const ciphertextPath = (await openHome.tables).ciphertextPath(offer.datasetId);
   for (const node of lacking) await uploadFiles(tools, { dataset, ciphertextPath }, node, signal);
 }

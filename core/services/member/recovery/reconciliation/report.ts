@@ -51,8 +51,8 @@ export interface Comparison {
   readonly writes: (() => Promise<unknown>)[];
 }
 
-export function storedReport(participant: LocalHome): Promise<Report | undefined> {
-  return participant.record(document);
+export function storedReport(openHome: LocalHome): Promise<Report | undefined> {
+  return openHome.record(document);
 }
 
 export function saveReport({ documents }: LocalHome, report: Report): Promise<void> {

@@ -8,7 +8,7 @@ import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import { type KindsWith, kindOf, memberKindsWhere } from '../../../../sharing/document-kinds.ts';
 import type { Loss } from '../../home/chain-memory.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { Payments } from '../../membership/delegates/payments.ts';
 import { nameRecords, saveRecord } from '../../membership/names/own-name-records.ts';
@@ -36,16 +36,16 @@ const comparisons = {
 } satisfies Partial<Record<SteppedBack, (comparison: Comparison) => Promise<void>>>;
 
 /** These kinds are stepped back directly, because they add nothing to the report. */
-const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (participant: Participant, chain: IndexTables) => Promise<void>> = {
-  async 'own-names'(participant) {
-    for (const record of await nameRecords(participant))
-      if (record.published !== '') await saveRecord(participant, { ...record, published: 'before a restore' });
+const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (openHome: OpenHome, chain: IndexTables) => Promise<void>> = {
+  async 'own-names'(openHome) {
+    for (const record of await nameRecords(openHome))
+      if (record.published !== '') await saveRecord(openHome, { ...record, published: 'before a restore' });
   },
   // A delegate, which trades for a member, tracks how much of its earnings it has paid out.
   // That sum must not exceed its earnings on the restored chain, or it would hold back future earnings.
-  async 'payments-'(participant, chain) {
-    if (participant.delegate === undefined) return;
-    await new Payments(participant, 'earnings').limitTo(chain.prices('to', participant.keysOf(0).account.address).wei);
+  async 'payments-'(openHome, chain) {
+    if (openHome.delegate === undefined) return;
+    await new Payments(openHome, 'earnings').limitTo(chain.prices('to', openHome.keysOf(0).account.address).wei);
   },
 };
 
@@ -53,16 +53,16 @@ const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (participan
  * Resets the home's documents to the restored chain. Does nothing unless blocks were lost and the steps in preparation.ts have finished.
  * @throws AppError `CHAIN_UNREACHABLE`, `DISK_*`
  */
-export async function stepBack(participant: Participant): Promise<void> {
-  const { index, memory, documents } = participant;
+export async function stepBack(openHome: OpenHome): Promise<void> {
+  const { index, memory, documents } = openHome;
   const { tables, head } = await index.tablesDespiteLoss();
   const { loss } = memory;
   if (!loss?.isPrepared) return;
 
-  await stepBackTrades(participant, tables, head, loss);
+  await stepBackTrades(openHome, tables, head, loss);
   for (const kind of memberKindsWhere(({ afterNetwork }) => afterNetwork === 'removed'))
     for (const name of await documents.list(kind)) if (kindOf(name) === kind) await documents.remove({ name });
-  for (const reset of Object.values(resets)) await reset(participant, tables);
+  for (const reset of Object.values(resets)) await reset(openHome, tables);
   await memory.clearLoss();
 }
 

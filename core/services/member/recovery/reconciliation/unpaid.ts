@@ -20,10 +20,10 @@ import type { ReadingHome } from '../../home/ports.ts';
 const lastRepayments = memoized<(IndexedOffer | undefined)[]>();
 
 /** Caches {@link findRepayments}, because windows ask often, and the search reads all requests. */
-async function repayments(participant: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
+async function repayments(openHome: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   if (lost.length === 0) return [];
-  await participant.trade.blockSeconds();
-  return lastRepayments(participant, [lost, revisionsOf(participant).own], () => findRepayments(participant, lost));
+  await openHome.trade.blockSeconds();
+  return lastRepayments(openHome, [lost, revisionsOf(openHome).own], () => findRepayments(openHome, lost));
 }
 
 /**
@@ -55,11 +55,11 @@ function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostP
 }
 
 /** Lists the debts, oldest period first. Offline, this is what the home last knew. */
-export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[]> {
-  const lost = await lostPayments(participant);
-  const repaid = await whileOnline(() => participant.index.reading(() => repayments(participant, lost), { orOld: true }), []);
+export async function unpaidViews(openHome: ReadingHome): Promise<UnpaidView[]> {
+  const lost = await lostPayments(openHome);
+  const repaid = await whileOnline(() => openHome.index.reading(() => repayments(openHome, lost), { orOld: true }), []);
   const views = new Map<string, UnpaidView>();
-  const owed = lost.filter((payment, place) => repaid[place] === undefined && !isFree(payment));
+  const owed = lost.filter((payment, position) => repaid[position] === undefined && !isFree(payment));
   // After two restores, one dataset can have two lost payments.
   for (const { offerId, datasetId, listingId, title, owner, price, delivery } of owed) {
     const startMs = delivery?.from ?? null;
@@ -73,26 +73,25 @@ export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[
  * Removes the lost payments that have been made again, and returns how many are still unpaid.
  * Paying again also delivers the period again, so a period that the buyer had deleted is deleted once more.
  */
-export async function clearRepaid(participant: ReadingHome): Promise<number> {
-  const lost = await lostPayments(participant);
-  const repaid = await repayments(participant, lost);
+export async function clearRepaid(openHome: ReadingHome): Promise<number> {
+  const lost = await lostPayments(openHome);
+  const repaid = await repayments(openHome, lost);
   let left = lost.length;
-  for (const [place, payment] of lost.entries()) {
-    const offer = repaid[place];
-    const work = offer && (await loadPurchase(participant, String(offer.offerId)));
+  for (const [position, payment] of lost.entries()) {
+    const offer = repaid[position];
+    const work = offer && (await loadPurchase(openHome, String(offer.offerId)));
     if (work?.state !== 'ended') continue;
     left--;
     // If a different subscription has paid for the period, the subscription that first received it still needs this entry.
-    if (payment.delivery !== null && !payment.isDeleted && !(await isSameSubscription(participant, payment.offerId, work.offerId)))
-      continue;
+    if (payment.delivery !== null && !payment.isDeleted && !(await isSameSubscription(openHome, payment.offerId, work.offerId))) continue;
     if (payment.isDeleted && payment.delivery !== null)
-      await deleteReceived(participant, { offerId: work.offerId, datasetId: work.datasetId, side: 'consumer', workState: work.state });
-    await participant.documents.remove(lostPaymentDocument(payment.offerId));
+      await deleteReceived(openHome, { offerId: work.offerId, datasetId: work.datasetId, side: 'consumer', workState: work.state });
+    await openHome.documents.remove(lostPaymentDocument(payment.offerId));
   }
   return left;
 }
 
-async function isSameSubscription(participant: ReadingHome, ...offerIds: string[]): Promise<boolean> {
-  const [one, other] = await Promise.all(offerIds.map((offerId) => orderOfReceived(participant, offerId)));
+async function isSameSubscription(openHome: ReadingHome, ...offerIds: string[]): Promise<boolean> {
+  const [one, other] = await Promise.all(offerIds.map((offerId) => orderOfReceived(openHome, offerId)));
   return one?.subscription?.id === other?.subscription?.id;
 }

@@ -11,7 +11,7 @@ import type { Keyed, Restored } from '../../../../sharing/restored.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { DatasetFetcher } from '../../data/datasets/dataset-fetcher.ts';
 import { loadBacklog, saveBacklog } from '../../data/datasets/restore-backlog.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { lackingAmong } from './selection.ts';
 import { restoreTermsOf } from './terms.ts';
 
@@ -40,27 +40,27 @@ export function isOutage(error: unknown): boolean {
  * Returns a function that fetches a dataset into a home that is already in use.
  * It restores the dataset's terms of use first, because the dataset can be offered as soon as it is stored.
  */
-export function lateFetcher(participant: Participant, signal: AbortSignal | undefined): DatasetFetcher['fetch'] {
-  const fetcher = new DatasetFetcher(participant, { signal, prepare: (work) => restoreTermsOf(participant, work) });
-  return (keyed) => participant.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
+export function lateFetcher(openHome: OpenHome, signal: AbortSignal | undefined): DatasetFetcher['fetch'] {
+  const fetcher = new DatasetFetcher(openHome, { signal, prepare: (work) => restoreTermsOf(openHome, work) });
+  return (keyed) => openHome.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
 }
 
 /** Tries each remaining dataset once, newest first. @throws AppError `CHAIN_UNREACHABLE` */
-export async function fetchBacklog(participant: Participant, options: BacklogOptions): Promise<void> {
-  const backlog = await loadBacklog(participant.documents);
+export async function fetchBacklog(openHome: OpenHome, options: BacklogOptions): Promise<void> {
+  const backlog = await loadBacklog(openHome.documents);
   if (backlog === undefined) return;
-  const { remaining, total } = await remainingUpTo(participant, backlog.lastBlock);
+  const { remaining, total } = await remainingUpTo(openHome, backlog.lastBlock);
 
   let done = total - remaining.length;
   let shown = -1;
   for (let start = 0; start < remaining.length; start += BATCH_SIZE) {
     const percent = Math.floor((100 * done) / total);
     if (percent !== shown) {
-      await saveBacklog(participant.documents, backlog.lastBlock, percent);
+      await saveBacklog(openHome.documents, backlog.lastBlock, percent);
       options.onProgress(done, total);
       shown = percent;
     }
-    done += await fetchBatch(participant, remaining.slice(start, start + BATCH_SIZE), options);
+    done += await fetchBatch(openHome, remaining.slice(start, start + BATCH_SIZE), options);
   }
 }
 
@@ -68,9 +68,9 @@ export async function fetchBacklog(participant: Participant, options: BacklogOpt
  * Fetches one batch, and returns how many datasets have arrived.
  * It throws only after all fetches have ended, because the caller may then close the home.
  */
-async function fetchBatch(participant: Participant, batch: readonly Keyed<RecordedDataset>[], options: BacklogOptions): Promise<number> {
+async function fetchBatch(openHome: OpenHome, batch: readonly Keyed<RecordedDataset>[], options: BacklogOptions): Promise<number> {
   const { signal, except } = options;
-  const fetchOne = lateFetcher(participant, signal);
+  const fetchOne = lateFetcher(openHome, signal);
   const queue = createQueue(FETCHES_AT_ONCE);
   const failures: unknown[] = [];
   let arrived = 0;
@@ -96,13 +96,13 @@ async function fetchBatch(participant: Participant, batch: readonly Keyed<Record
  * Lists the member's datasets up to `lastBlock` that the home still lacks, newest first.
  * `total` also counts those that have already arrived.
  */
-async function remainingUpTo(participant: Participant, lastBlock: number): Promise<{ remaining: Keyed<RecordedDataset>[]; total: number }> {
+async function remainingUpTo(openHome: OpenHome, lastBlock: number): Promise<{ remaining: Keyed<RecordedDataset>[]; total: number }> {
   const remaining: Keyed<RecordedDataset>[] = [];
   let total = 0;
-  for (const { index, address } of participant.pseudonyms) {
-    const records = (await createChainHistory(participant.index).records(address)).filter(({ blockNumber }) => blockNumber <= lastBlock);
+  for (const { index, address } of openHome.pseudonyms) {
+    const records = (await createChainHistory(openHome.index).records(address)).filter(({ blockNumber }) => blockNumber <= lastBlock);
     total += records.length;
-    for (const item of await lackingAmong(participant, records)) remaining.push({ keys: participant.keysOf(index), item });
+    for (const item of await lackingAmong(openHome, records)) remaining.push({ keys: openHome.keysOf(index), item });
   }
   return { remaining: remaining.sort((left, right) => right.item.blockNumber - left.item.blockNumber), total };
 }

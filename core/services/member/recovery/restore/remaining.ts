@@ -13,17 +13,17 @@ import { notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS } from '../../../scheduler/task.ts';
 import { backlogDocument } from '../../data/datasets/restore-backlog.ts';
-import type { Member, MemberEvents } from '../../work/member.ts';
+import type { MemberContext, MemberEvents } from '../../work/member.ts';
 import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 
 type Work = MemberEvents['work'];
 
 /** Downloads a postponed dataset now. Does nothing if the home already has the dataset, or if it belongs to another member. */
-export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortSignal): Promise<void> {
-  const { index, documents, pseudonyms, keysOf } = member.participant;
+export async function fetchNeeded(member: MemberContext, datasetId: Hex, signal: AbortSignal): Promise<void> {
+  const { index, documents, pseudonyms, keysOf } = member.openHome;
   if (await hasDocument(documents, datasetDocument(datasetId))) return;
   const find = async () => {
-    const owner = (await member.participant.chain.dataRecord(datasetId))?.owner;
+    const owner = (await member.openHome.chain.dataRecord(datasetId))?.owner;
     const pseudonym = pseudonyms.find(({ address }) => address === owner);
     const item = pseudonym && (await createChainHistory(index).record(datasetId));
     return pseudonym && item && { keys: keysOf(pseudonym.index), item };
@@ -31,7 +31,7 @@ export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortS
   const keyed = await index.reading(find, { orOld: true, freshMs: Infinity });
   if (keyed === undefined) return;
 
-  const result = await lateFetcher(member.participant, signal)(keyed);
+  const result = await lateFetcher(member.openHome, signal)(keyed);
   resumeDeletion(member, datasetId, result);
   if (!result.known) member.changed('datasets');
 }
@@ -40,10 +40,10 @@ export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortS
  * One run of the background task that downloads all postponed datasets.
  * It throws while a service that may have a dataset is unreachable, so the scheduler retries it.
  */
-export async function fetchRemaining(member: Member, signal: AbortSignal): Promise<NextRun> {
-  const { participant, host, changed } = member;
-  if (!participant.index.status().isCurrent) return RECHECK_MS;
-  const id = hash('sha256', `${participant.home} restore`).slice(0, 24);
+export async function fetchRemaining(member: MemberContext, signal: AbortSignal): Promise<NextRun> {
+  const { openHome, host, changed } = member;
+  if (!openHome.index.status().isCurrent) return RECHECK_MS;
+  const id = hash('sha256', `${openHome.home} restore`).slice(0, 24);
   const report = (change: Pick<Work, 'state'> & Partial<Work>) => {
     if (signal.aborted) return;
     host.notify('work', { id, kind: 'home.restore', subject: '', about: null, progress: null, error: null, cancellable: false, ...change });
@@ -54,7 +54,7 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
     const lost = await fetchAll(member, signal, (fraction) =>
       report({ state: 'running', progress: { step: 'rebuild-datasets', fraction } }),
     );
-    await participant.documents.remove(backlogDocument);
+    await openHome.documents.remove(backlogDocument);
     if (lost === 0) report({ state: 'done' });
     else
       report({ state: 'failed', error: viewOfError(notRestorable(say`Datasets that could not be fetched: ${lost}. The log names them.`)) });
@@ -66,11 +66,11 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
 }
 
 /** Tries each postponed dataset once, and returns the number that can never be restored. */
-async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fraction: number) => void): Promise<number> {
-  const { participant, host } = member;
+async function fetchAll(member: MemberContext, signal: AbortSignal, onProgress: (fraction: number) => void): Promise<number> {
+  const { openHome, host } = member;
   let lost = 0;
   let failure: AppError | undefined;
-  await fetchBacklog(participant, {
+  await fetchBacklog(openHome, {
     signal,
     onProgress: (done, total) => onProgress(done / total),
     onRestored: (datasetId, result) => resumeDeletion(member, datasetId, result),
@@ -83,7 +83,7 @@ async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fracti
       failure = error;
       // Continue if the key service and any storage node answer, because one unreachable node must not block the datasets that the others
       // have.
-      const { pkg, proxies } = await participant.reachableServices();
+      const { pkg, proxies } = await openHome.reachableServices();
       if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
     },
   });
@@ -91,6 +91,6 @@ async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fracti
   return lost;
 }
 
-function resumeDeletion({ agenda }: Member, datasetId: Hex, { state, known }: Awaited<Restored>): void {
+function resumeDeletion({ agenda }: MemberContext, datasetId: Hex, { state, known }: Awaited<Restored>): void {
   if (state === 'deleted' && !known) agenda.resume([{ kind: 'deletion', id: datasetId }]);
 }

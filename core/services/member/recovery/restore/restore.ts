@@ -12,8 +12,8 @@ import type { Keyed, Restored } from '../../../../sharing/restored.ts';
 import { foundViews } from '../../buying/subscriptions/orphaned.ts';
 import { DatasetFetcher } from '../../data/datasets/dataset-fetcher.ts';
 import { backlogDocument, saveBacklog } from '../../data/datasets/restore-backlog.ts';
-import type { Participant, ParticipantConfig } from '../../home/participant.ts';
-import { openParticipant } from '../../home/participant-home.ts';
+import type { OpenHome, OpenHomeConfig } from '../../home/participant.ts';
+import { unlockMemberHome } from '../../home/participant-home.ts';
 import { findDelegates } from '../../membership/delegates/records.ts';
 import { restoreNames } from '../../membership/names/own-name-records.ts';
 import { restoreListings } from '../../selling/listings/own-listings.ts';
@@ -62,28 +62,28 @@ export interface RestoreOptions {
 
 /** What the steps of one restore share. */
 interface Restoration {
-  readonly participant: Participant;
+  readonly openHome: OpenHome;
   readonly options: RestoreOptions;
   readonly report: RestoreReport;
   readonly miss: (kind: RestoredKind, id: string, what: string, why: string) => void;
 }
 
-/** Opens a home, rebuilds its history, and returns the open home. @throws the errors of {@link restoreParticipant} and of opening */
+/** Opens a home, rebuilds its history, and returns the open home. @throws the errors of {@link restoreMemberHome} and of opening */
 export async function restoreHome(
-  config: ParticipantConfig,
+  config: OpenHomeConfig,
   options: RestoreOptions = {},
-): Promise<{ participant: Participant; report: RestoreReport }> {
-  let participant = await openParticipant(config);
+): Promise<{ openHome: OpenHome; report: RestoreReport }> {
+  let openHome = await unlockMemberHome(config);
   try {
-    await participant.checkNetwork();
-    if (await participant.renewNetwork(true)) {
+    await openHome.checkNetwork();
+    if (await openHome.renewNetwork(true)) {
       // Reopen the home, because a home's markets are read only when the home is opened.
-      await participant.close();
-      participant = await openParticipant(config);
+      await openHome.close();
+      openHome = await unlockMemberHome(config);
     }
-    return { participant, report: await restoreParticipant(participant, options) };
+    return { openHome, report: await restoreMemberHome(openHome, options) };
   } catch (error) {
-    await participant.close();
+    await openHome.close();
     throw error;
   }
 }
@@ -93,73 +93,73 @@ export async function restoreHome(
  * If the caller cancels the restore, the function throws `signal.reason`.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
-export async function restoreParticipant(participant: Participant, options: RestoreOptions = {}): Promise<RestoreReport> {
+export async function restoreMemberHome(openHome: OpenHome, options: RestoreOptions = {}): Promise<RestoreReport> {
   const report: RestoreReport = { restored: [], missing: [] };
   const miss: Restoration['miss'] = (kind, id, what, why) => report.missing.push({ kind, id, what, why });
-  const restoration = { participant, options, report, miss };
-  const { index } = participant;
-  await participant.checkNetwork();
+  const restoration = { openHome, options, report, miss };
+  const { index } = openHome;
+  await openHome.checkNetwork();
 
   await index.reading(() => findPseudonyms(restoration));
-  for (const { record, isKnown } of await index.reading(() => findDelegates(participant)))
+  for (const { record, isKnown } of await index.reading(() => findDelegates(openHome)))
     report.restored.push({ kind: 'delegate', id: record.address, state: record.state, known: isKnown });
 
-  if (participant.network.markets.length > 0)
-    await restoreListings(participant).catch((error: unknown) => {
+  if (openHome.network.markets.length > 0)
+    await restoreListings(openHome).catch((error: unknown) => {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
       miss('dataset', 'listings', 'Your listings', error.text.what);
     });
   await restoreEssentials(restoration);
-  await restoreNames(participant).catch((error: unknown) => {
+  await restoreNames(openHome).catch((error: unknown) => {
     if (!isAppError(error, 'NAMES_UNREACHABLE')) throw error;
     miss('pseudonym', 'names', 'Your confirmed names', error.text.what);
   });
-  await index.reading(() => restoreTerms(participant, miss));
-  for (const { subscriptionId } of await foundViews(participant))
+  await index.reading(() => restoreTerms(openHome, miss));
+  for (const { subscriptionId } of await foundViews(openHome))
     report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });
 
   if (!options.inBackground) await restoreOlder(restoration);
-  if (report.pending === undefined) await participant.documents.remove(backlogDocument);
+  if (report.pending === undefined) await openHome.documents.remove(backlogDocument);
   return report;
 }
 
 /** Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG. */
-async function findPseudonyms({ participant, report, options }: Restoration): Promise<void> {
-  const known = new Set(participant.pseudonyms.map(({ index }) => index));
+async function findPseudonyms({ openHome, report, options }: Restoration): Promise<void> {
+  const known = new Set(openHome.pseudonyms.map(({ index }) => index));
   const found: { index: number; address: Hex }[] = [];
   let end = PSEUDONYM_GAP;
   for (let index = 0; index < end; index++) {
     options.signal?.throwIfAborted();
     options.onProgress?.({ step: 'pseudonyms', done: index, total: end });
-    const { address } = participant.keysOf(index).account;
-    const entity = await participant.chain.entity(address);
+    const { address } = openHome.keysOf(index).account;
+    const entity = await openHome.chain.entity(address);
     if (entity === null) continue;
     end = index + 1 + PSEUDONYM_GAP;
     report.restored.push({ kind: 'pseudonym', id: address, state: entity.revoked ? 'revoked' : 'enrolled', known: known.has(index) });
     if (!known.has(index)) found.push({ index, address });
   }
   options.onProgress?.({ step: 'pseudonyms', done: end, total: end });
-  if (found.length > 0) await participant.membership.add(found);
+  if (found.length > 0) await openHome.membership.add(found);
 }
 
 /** Restores the requests, datasets, offers and purchases that a usable home needs. */
 async function restoreEssentials(restoration: Restoration): Promise<void> {
-  const { participant, options, report, miss } = restoration;
+  const { openHome, options, report, miss } = restoration;
   const { signal, newest = shortHistory } = options;
-  const history = createChainHistory(participant.index);
-  const fetcher = new DatasetFetcher(participant, { signal });
-  const version1 = (await participant.version1)?.restore;
+  const history = createChainHistory(openHome.index);
+  const fetcher = new DatasetFetcher(openHome, { signal });
+  const version1 = (await openHome.version1)?.restore;
 
   let lastBlock = 0;
   const findDatasets = async (address: Hex) => {
-    const { now, later } = await firstDatasets(participant, address, newest);
+    const { now, later } = await firstDatasets(openHome, address, newest);
     if (later.length === 0) return now;
     lastBlock = Math.max(lastBlock, later.at(-1)?.blockNumber ?? 0);
-    await saveBacklog(participant.documents, lastBlock, 0);
+    await saveBacklog(openHome.documents, lastBlock, 0);
     report.pending = (report.pending ?? 0) + later.length;
     return now;
   };
-  const findSales = (address: Hex) => firstSales(participant, address);
+  const findSales = (address: Hex) => firstSales(openHome, address);
 
   if (version1) await restoreEach(restoration, 'requirements', history.publications, version1.requirement);
   await restoreEach(restoration, 'datasets', findDatasets, (keyed) => fetcher.fetch(keyed));
@@ -167,9 +167,9 @@ async function restoreEssentials(restoration: Restoration): Promise<void> {
     await restoreEach(restoration, 'offers', history.offersMade, (keyed) => version1.offer(keyed, miss));
     await restoreEach(restoration, 'purchases', history.acceptances, (keyed) => version1.purchase(keyed, miss, signal));
   }
-  await restoreEach(restoration, 'requirements', history.requests, (keyed) => restoreRequest(participant, history, keyed));
-  await restoreEach(restoration, 'offers', findSales, (keyed) => restoreSale(participant, keyed, miss));
-  await restoreEach(restoration, 'purchases', history.bought, (keyed) => restoreBought(participant, keyed, signal));
+  await restoreEach(restoration, 'requirements', history.requests, (keyed) => restoreRequest(openHome, history, keyed));
+  await restoreEach(restoration, 'offers', findSales, (keyed) => restoreSale(openHome, keyed, miss));
+  await restoreEach(restoration, 'purchases', history.bought, (keyed) => restoreBought(openHome, keyed, signal));
 }
 
 /**
@@ -177,9 +177,9 @@ async function restoreEssentials(restoration: Restoration): Promise<void> {
  * The background work takes over after an interruption, or if a service is unreachable.
  */
 async function restoreOlder(restoration: Restoration): Promise<void> {
-  const { participant, options, report, miss } = restoration;
+  const { openHome, options, report, miss } = restoration;
   let pending = 0;
-  await fetchBacklog(participant, {
+  await fetchBacklog(openHome, {
     signal: options.signal,
     except: new Set(report.missing.map(({ id }) => id)),
     onProgress: (done, total) => options.onProgress?.({ step: 'older-datasets', done, total }),
@@ -194,8 +194,8 @@ async function restoreOlder(restoration: Restoration): Promise<void> {
 
   // A sale that was restored as running may have ended since, and must not be reported twice.
   const reported = new Set(report.restored.filter(({ kind }) => kind === 'offer').map(({ id }) => id));
-  const find = async (address: Hex) => (await endedDeliveries(participant, address)).filter((id) => !reported.has(String(id)));
-  await restoreEach(restoration, 'older-offers', find, (keyed) => restoreSale(participant, keyed, miss));
+  const find = async (address: Hex) => (await endedDeliveries(openHome, address)).filter((id) => !reported.has(String(id)));
+  await restoreEach(restoration, 'older-offers', find, (keyed) => restoreSale(openHome, keyed, miss));
 }
 
 /** An offer's id, a request or a dataset. */
@@ -208,14 +208,14 @@ function idOf(item: ChainItem): string {
 
 /** Restores the items that `find` lists for each pseudonym. An item that fails goes into the report, and holds up no other. */
 async function restoreEach<Item extends ChainItem>(
-  { participant, options: { signal, onProgress }, report, miss }: Restoration,
+  { openHome, options: { signal, onProgress }, report, miss }: Restoration,
   step: keyof typeof itemKinds,
   find: (address: Hex) => Promise<Item[]>,
   restore: (keyed: Keyed<Item>) => Restored,
 ): Promise<void> {
   const kind = itemKinds[step];
   const found: Keyed<Item>[] = [];
-  const { index: chainIndex, pseudonyms, keysOf } = participant;
+  const { index: chainIndex, pseudonyms, keysOf } = openHome;
   await chainIndex.reading(async () => {
     for (const { index, address } of pseudonyms) for (const item of await find(address)) found.push({ keys: keysOf(index), item });
   });

@@ -19,13 +19,13 @@ import { entryOf } from '../../market/catalogue/entries.ts';
  * Attaches terms of use to each restored dataset. The terms come from the dataset's listing, or from its newest offer.
  * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
  */
-export async function restoreTerms(participant: TradingHome, miss: Miss): Promise<void> {
-  const attached = new Set(await hexIdsIn(participant.documents, attachedTermsDocument));
-  for (const dataset of await datasets(participant)) {
+export async function restoreTerms(openHome: TradingHome, miss: Miss): Promise<void> {
+  const attached = new Set(await hexIdsIn(openHome.documents, attachedTermsDocument));
+  for (const dataset of await datasets(openHome)) {
     const { datasetId, state } = dataset;
     if (state !== 'ready' || attached.has(datasetId)) continue;
     try {
-      await restoreTermsOf(participant, dataset);
+      await restoreTermsOf(openHome, dataset);
     } catch (error) {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
       miss('dataset', datasetId, `The terms of use of dataset ${datasetId}`, error.text.what);
@@ -34,14 +34,14 @@ export async function restoreTerms(participant: TradingHome, miss: Miss): Promis
 }
 
 /** Finds and attaches the terms of use of one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
-export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
+export async function restoreTermsOf(openHome: TradingHome, dataset: DatasetWork): Promise<void> {
   const { datasetId, version } = dataset;
   if (version !== 2) return;
-  const priced = (await storedListings(participant))
+  const priced = (await storedListings(openHome))
     .map(newestListing)
     .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
-  const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
-  await participant.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
+  const terms = priced ?? (await termsOfNewestOffer(openHome, dataset)) ?? (await entryOf(openHome, dataset))?.terms ?? null;
+  await openHome.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
 }
 
 async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {

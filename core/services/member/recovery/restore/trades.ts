@@ -24,17 +24,20 @@ import { tradeTools } from '../../home/trade-tools.ts';
 import { savePreviewSent } from '../../market/previews/previews.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 
-export async function restoreRequest(participant: TradingHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
-  const { documents, trade } = participant;
+export async function restoreRequest(openHome: TradingHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
+  const { documents, trade } = openHome;
   const { requestId, blockNumber, transactionHash } = item;
   const name = requestDocument(requestId);
   const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
 
-  const { request } = await requirePublishedRequest(participant, requestId);
-  const { chainId, market } = tradeTools(participant, {}, request.market).place;
+  const { request } = await requirePublishedRequest(openHome, requestId);
+  const { chainId, market } = tradeTools(openHome, {}, request.market).deployment;
   const buyer = keys.account.address;
-  const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
+  const salt = await history.saltIn(
+    transactionHash,
+    (candidate) => tradeRequestId(chainId, market.address, buyer, candidate) === requestId,
+  );
   if (salt === null) throw notRestorable(say`The random value (salt) needed to restore this request was not found on the chain.`);
 
   const { price, deadline, exclusiveUntil, everyReading } = request;
@@ -45,15 +48,15 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
     salt,
     pseudonymIndex: keys.index,
     buyer,
-    words: await trade.requestWords(requestId),
+    words: await trade.requestDescription(requestId),
     terms: { price: String(price), deadline: Number(deadline), exclusiveUntil: Number(exclusiveUntil), everyReading },
     publishedInBlock: blockNumber,
   });
   return { state: 'published', known: false };
 }
 
-export async function restoreSale(participant: ReadingHome, { keys, item }: Keyed<bigint>, miss: Miss): Restored {
-  const { documents, trade } = participant;
+export async function restoreSale(openHome: ReadingHome, { keys, item }: Keyed<bigint>, miss: Miss): Restored {
+  const { documents, trade } = openHome;
   const offerId = String(item);
   const known = await documents.load(saleDocument(offerId));
   if (known !== undefined) return { state: known.state, known: true };
@@ -61,13 +64,13 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const offer = await trade.offer(item);
   if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
   const { requestId, datasetId, state } = offer;
-  const { words, answer } = await trade.offerWords(item);
-  const { requirement } = await requirePublishedRequest(participant, requestId);
+  const { words, answer } = await trade.publishedOffer(item);
+  const { requirement } = await requirePublishedRequest(openHome, requestId);
   const read = readPublishedMapping(words, requirement, answer, await loadPoseidon());
   const preview = bindingClaimIn(words)?.level;
-  await savePreviewSent(participant, datasetId, words);
+  await savePreviewSent(openHome, datasetId, words);
 
-  const listingId = orderIn(await trade.requestWords(requestId))?.listing;
+  const listingId = orderIn(await trade.requestDescription(requestId))?.listing;
   const delivery = deliveryIn(words);
   const listed = listingId && { listingId, terms: statedIn(words).terms, ...(delivery && { delivery }) };
   const more = { ...(preview && { preview }), ...(listed && { listed }) };
@@ -83,8 +86,8 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   return { state: work.state, known: false };
 }
 
-export async function restoreBought(participant: TradingHome, { keys, item }: Keyed<bigint>, signal: AbortSignal | undefined): Restored {
-  const { documents, trade } = participant;
+export async function restoreBought(openHome: TradingHome, { keys, item }: Keyed<bigint>, signal: AbortSignal | undefined): Restored {
+  const { documents, trade } = openHome;
   const offerId = String(item);
   const known = (await documents.load(boughtDocument(offerId))) !== undefined;
   if (!known) {
@@ -95,6 +98,6 @@ export async function restoreBought(participant: TradingHome, { keys, item }: Ke
     await documents.save(boughtDocument(offerId), { ...facts, state: 'found' });
   }
   // This fetches and decrypts data that is already bought. It pays nothing.
-  const { state } = await advanceBuying(participant, item, { buy: false, confirm: false }, signal ? { signal } : {});
+  const { state } = await advanceBuying(openHome, item, { buy: false, confirm: false }, signal ? { signal } : {});
   return { state, known };
 }

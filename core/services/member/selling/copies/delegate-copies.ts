@@ -18,7 +18,7 @@ import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { attachTerms } from '../../data/terms-of-use.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { beginDeletion } from '../deletion/delete-dataset.ts';
 import { sales } from '../offers/offers.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
@@ -35,59 +35,58 @@ export interface HeldCopy {
   readonly isDeleted: boolean;
 }
 
-export async function heldCopies(participant: LocalHome): Promise<HeldCopy[]> {
-  const copies = await participant.records(copyDocument);
+export async function heldCopies(openHome: LocalHome): Promise<HeldCopy[]> {
+  const copies = await openHome.records(copyDocument);
   if (copies.length === 0) return [];
-  const existing = new Set((await datasets(participant)).map(({ datasetId }) => datasetId));
-  const parts = Map.groupBy(await knownParts(participant), ([, part]) => part.sourceId);
+  const existing = new Set((await datasets(openHome)).map(({ datasetId }) => datasetId));
+  const parts = Map.groupBy(await knownParts(openHome), ([, part]) => part.sourceId);
 
   const held: HeldCopy[] = [];
   for (const { copyId, sourceId } of copies)
     for (const datasetId of [copyId, ...(parts.get(copyId) ?? []).map(([partId]) => partId)]) {
-      const isDeleted = (await loadDeletion(participant.documents, datasetId)) !== undefined;
+      const isDeleted = (await loadDeletion(openHome.documents, datasetId)) !== undefined;
       // Skip a copy whose document was saved, but whose dataset was never added because of a crash.
       if (isDeleted || existing.has(datasetId)) held.push({ datasetId, sourceId, isPart: datasetId !== copyId, isDeleted });
     }
   return held;
 }
 
-export async function copyOf(participant: LocalHome, datasetId: string): Promise<Hex | undefined> {
-  return (await heldCopies(participant)).find(({ sourceId, isPart, isDeleted }) => sourceId === datasetId && !isPart && !isDeleted)
-    ?.datasetId;
+export async function copyOf(openHome: LocalHome, datasetId: string): Promise<Hex | undefined> {
+  return (await heldCopies(openHome)).find(({ sourceId, isPart, isDeleted }) => sourceId === datasetId && !isPart && !isDeleted)?.datasetId;
 }
 
 /** Copies the granted dataset unless its copy exists. Then applies the current terms, and the owner's confirmation of the units. */
-export function takeCopy(participant: LocalHome, grant: CopyGrant): Promise<Hex> {
-  return mutexOf(participant, async () => {
-    const copyId = (await copyOf(participant, grant.lineage.datasetId)) ?? (await makeCopy(participant, grant));
-    await attachTerms(participant, copyId, grant.terms);
+export function takeCopy(openHome: LocalHome, grant: CopyGrant): Promise<Hex> {
+  return mutexOf(openHome, async () => {
+    const copyId = (await copyOf(openHome, grant.lineage.datasetId)) ?? (await makeCopy(openHome, grant));
+    await attachTerms(openHome, copyId, grant.terms);
     if ((await misreadUnitsIn(grant.folder)).length === 0)
-      for (const id of [copyId, ...(await partsOf(participant, copyId))]) await confirmUnits(participant, id);
+      for (const id of [copyId, ...(await partsOf(openHome, copyId))]) await confirmUnits(openHome, id);
     return copyId;
   });
 }
 
-async function makeCopy(participant: LocalHome, { name, folder, lineage }: CopyGrant): Promise<Hex> {
-  const work = newDataset(participant, 0, name);
+async function makeCopy(openHome: LocalHome, { name, folder, lineage }: CopyGrant): Promise<Hex> {
+  const work = newDataset(openHome, 0, name);
   const copyId = work.datasetId;
   // Opening the tables clears unfinished imports, so it must come first.
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   await copyTable(folder, tables.importedFiles(copyId), (await readTableDocument(folder)).columns);
-  await participant.documents.save(copyDocument(copyId), { version: 1, copyId, sourceId: lineage.datasetId });
-  await addDataset(participant, work, { ...lineage, datasetId: copyId, part: null });
+  await openHome.documents.save(copyDocument(copyId), { version: 1, copyId, sourceId: lineage.datasetId });
+  await addDataset(openHome, work, { ...lineage, datasetId: copyId, part: null });
   return copyId;
 }
 
 /** Describes the copies of each original dataset, so the member can update its own records. */
-export async function reportCopies(participant: LocalHome): Promise<CopyReport[]> {
+export async function reportCopies(openHome: LocalHome): Promise<CopyReport[]> {
   const reports: CopyReport[] = [];
-  for (const [sourceId, held] of Map.groupBy(await heldCopies(participant), (copy) => copy.sourceId)) {
+  for (const [sourceId, held] of Map.groupBy(await heldCopies(openHome), (copy) => copy.sourceId)) {
     const isHeld = (datasetId: Hex | null) => held.some((copy) => copy.datasetId === datasetId);
-    const listings = (await storedListings(participant)).filter((stored) => isHeld(newestListing(stored).datasetId));
-    const hasOffer = (await sales(participant)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
+    const listings = (await storedListings(openHome)).filter((stored) => isHeld(newestListing(stored).datasetId));
+    const hasOffer = (await sales(openHome)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
     reports.push({
       sourceId,
-      lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(participant, datasetId))),
+      lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(openHome, datasetId))),
       previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
       isOnSale: hasOffer || listings.some((stored) => !newestListing(stored).ended),
       isDeleted: held.every(({ isDeleted }) => isDeleted),
@@ -97,17 +96,15 @@ export async function reportCopies(participant: LocalHome): Promise<CopyReport[]
 }
 
 /** Returns the prices of the active listings and shares of datasets. */
-export async function salePrices(participant: LocalHome): Promise<string[]> {
-  return (await storedListings(participant))
-    .map(newestListing)
-    .flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
+export async function salePrices(openHome: LocalHome): Promise<string[]> {
+  return (await storedListings(openHome)).map(newestListing).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
 }
 
 /** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */
-export function deleteCopies({ participant, agenda }: Member, sourceIds: readonly Hex[]): Promise<Hex[]> {
-  return mutexOf(participant, async () => {
-    const ids = (await heldCopies(participant)).filter(({ sourceId }) => sourceIds.includes(sourceId)).map(({ datasetId }) => datasetId);
-    for (const id of ids) await beginDeletion(participant, id);
+export function deleteCopies({ openHome, agenda }: MemberContext, sourceIds: readonly Hex[]): Promise<Hex[]> {
+  return mutexOf(openHome, async () => {
+    const ids = (await heldCopies(openHome)).filter(({ sourceId }) => sourceIds.includes(sourceId)).map(({ datasetId }) => datasetId);
+    for (const id of ids) await beginDeletion(openHome, id);
     agenda.resume(ids.map((id) => ({ kind: 'deletion', id })));
     return ids;
   });

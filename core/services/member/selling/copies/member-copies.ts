@@ -21,17 +21,17 @@ import type { CopyGrant, CopyReport } from './messages.ts';
  * Marks a dataset as on sale, and returns what the delegate needs to copy it.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE`
  */
-export async function grantCopy(participant: TradingHome, datasetId: Hex): Promise<CopyGrant> {
-  await requireVersion2Dataset(participant, datasetId);
-  await reserveForCopy(participant, datasetId);
+export async function grantCopy(openHome: TradingHome, datasetId: Hex): Promise<CopyGrant> {
+  await requireVersion2Dataset(openHome, datasetId);
+  await reserveForCopy(openHome, datasetId);
   // Check the units now. The result is stored in the dataset's folder, so the delegate need not parse the original file.
-  await (await participant.tables).misreadUnits(datasetId);
-  const terms = await termsOfDataset(participant, datasetId);
+  await (await openHome.tables).misreadUnits(datasetId);
+  const terms = await termsOfDataset(openHome, datasetId);
   return {
-    name: (await requireDataset(participant, datasetId)).name,
-    folder: participant.folders.ownFiles(datasetId),
-    lineage: await lineageOf(participant, datasetId),
-    terms: terms && (await termsText(participant, terms)),
+    name: (await requireDataset(openHome, datasetId)).name,
+    folder: openHome.folders.ownFiles(datasetId),
+    lineage: await lineageOf(openHome, datasetId),
+    terms: terms && (await termsText(openHome, terms)),
   };
 }
 
@@ -39,22 +39,22 @@ export async function grantCopy(participant: TradingHome, datasetId: Hex): Promi
  * Brings the member's records up to date with the delegate's `reports`. The datasets in `starting` are about to go on sale.
  * Returns the deleted datasets of which the delegate still has a copy.
  */
-export async function noteCopies(participant: LocalHome, reports: readonly CopyReport[], starting: readonly Hex[]): Promise<Hex[]> {
+export async function noteCopies(openHome: LocalHome, reports: readonly CopyReport[], starting: readonly Hex[]): Promise<Hex[]> {
   const bySource = new Map(reports.map((report) => [report.sourceId, report]));
-  const markedIds = (await copiedDatasets(participant)).map(({ datasetId }) => datasetId);
-  const known = await lineages(participant);
+  const markedIds = (await copiedDatasets(openHome)).map(({ datasetId }) => datasetId);
+  const known = await lineages(openHome);
   const orphans: Hex[] = [];
 
   for (const datasetId of new Set([...markedIds, ...bySource.keys()])) {
     const { lineages: made = [], previews = [], isOnSale = false, isDeleted = true } = bySource.get(datasetId) ?? {};
-    for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(participant, { ...lineage, file: null, part: null });
-    for (const preview of previews) await savePreviewSent(participant, datasetId, JSON.stringify({ preview }));
+    for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(openHome, { ...lineage, file: null, part: null });
+    for (const preview of previews) await savePreviewSent(openHome, datasetId, JSON.stringify({ preview }));
 
-    const before = await copyRecordOf(participant, datasetId);
+    const before = await copyRecordOf(openHome, datasetId);
     const copyIds = [...new Set([...before.copyIds, ...made.map((lineage) => lineage.datasetId)])];
     const copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };
-    if (!isDeepStrictEqual(copied, before)) await saveCopied(participant, copied);
-    if (!isDeleted && (await loadDeletion(participant.documents, datasetId)) !== undefined) orphans.push(datasetId);
+    if (!isDeepStrictEqual(copied, before)) await saveCopied(openHome, copied);
+    if (!isDeleted && (await loadDeletion(openHome.documents, datasetId)) !== undefined) orphans.push(datasetId);
   }
   return orphans;
 }

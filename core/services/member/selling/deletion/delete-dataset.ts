@@ -20,11 +20,11 @@ import { eraseDataset, hasParts, requireDataset } from '../../data/datasets/data
 import { type Deletion, loadDeletion, newDeletion, saveDeletion } from '../../data/datasets/deletion-records.ts';
 import { saveDerivedLineage } from '../../data/datasets/lineage.ts';
 import { deleteAtNodes } from '../../data/datasets/node-deletion.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { withdrawEntry } from '../../market/catalogue/entries.ts';
 import type { Outcome } from '../../work/agenda/schedule.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { finishSending, isDraft, unendedSales, withdrawOffers } from '../offers/withdrawal.ts';
 import { awaitedNodes } from './retired-nodes.ts';
@@ -44,27 +44,27 @@ const ownListings = () => import('../listings/own-listings.ts');
  * Saves the owner's decision to delete a dataset. The background job `deletion` does the rest.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
  */
-export async function beginDeletion(participant: Participant, datasetId: Hex): Promise<void> {
-  const { documents, clock } = participant;
+export async function beginDeletion(openHome: OpenHome, datasetId: Hex): Promise<void> {
+  const { documents, clock } = openHome;
   const known = await loadDeletion(documents, datasetId);
   if (known?.state === 'deleting') return;
   if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
 
-  const work = await requireDataset(participant, datasetId);
-  if (work.version === 1) await requireNoVersion1Trade(participant, work);
+  const work = await requireDataset(openHome, datasetId);
+  if (work.version === 1) await requireNoVersion1Trade(openHome, work);
   const { name, pseudonymIndex } = work;
   // A period's dataset does not name its feed, so we delete the data viewer's summaries of all feeds.
   // That is acceptable, because users rarely delete a period by hand.
-  if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
+  if (work.ofFeed) for (const folder of openHome.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
   // Keep the record of where the data came from.
   // A buyer's exclusive right outlasts the dataset, and a watched folder must still recognise the imported file.
-  await saveDerivedLineage(participant, datasetId);
+  await saveDerivedLineage(openHome, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
 }
 
 /** Begins to delete the dataset of a feed's period, if it exists. It has no entry in the catalogue, and no exclusive sale. */
-export async function deletePeriodDataset({ participant, agenda }: Member, datasetId: Hex): Promise<void> {
-  const { documents, clock } = participant;
+export async function deletePeriodDataset({ openHome, agenda }: MemberContext, datasetId: Hex): Promise<void> {
+  const { documents, clock } = openHome;
   const work = await documents.load(datasetDocument(datasetId));
   if (work === undefined || (await loadDeletion(documents, datasetId)) !== undefined) return;
   const { name, pseudonymIndex } = work;
@@ -74,9 +74,9 @@ export async function deletePeriodDataset({ participant, agenda }: Member, datas
 }
 
 /** Advances a deletion as far as possible. */
-export async function advanceDeletion(member: Member, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
-  const { participant } = member;
-  const { documents, chain, clock, trade } = participant;
+export async function advanceDeletion(member: MemberContext, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
+  const { openHome } = member;
+  const { documents, chain, clock, trade } = openHome;
   const begun = await loadDeletion(documents, datasetId);
   if (begun?.state !== 'deleting') return { kind: 'done' };
   let deletion = await deleteLocally(member, begun);
@@ -85,22 +85,22 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
   const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
   const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
   if (sent !== null) {
-    await finishSending(participant, `record-${datasetId.slice(2)}`, signal);
-    const hadOpenOffer = (await participant.index.offers({ datasetId, states: ['open'] })).total > 0;
-    await withdrawOffers(participant, datasetId, deletion.pseudonymIndex, signal);
-    const isUnlisted = deletion.isUnlisted || (await unlist(participant, deletion));
-    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await deleteAtNodes(participant, deletion, sent, signal) };
+    await finishSending(openHome, `record-${datasetId.slice(2)}`, signal);
+    const hadOpenOffer = (await openHome.index.offers({ datasetId, states: ['open'] })).total > 0;
+    await withdrawOffers(openHome, datasetId, deletion.pseudonymIndex, signal);
+    const isUnlisted = deletion.isUnlisted || (await unlist(openHome, deletion));
+    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await deleteAtNodes(openHome, deletion, sent, signal) };
     if (hadOpenOffer && deletion.nodes.some(({ state }) => state === 'kept')) {
       await delay(LAG_MS, undefined, { signal });
-      deletion = { ...deletion, nodes: await deleteAtNodes(participant, deletion, sent, signal) };
+      deletion = { ...deletion, nodes: await deleteAtNodes(openHome, deletion, sent, signal) };
     }
   } else if (!deletion.isUnlisted) {
     // Even a dataset that was never recorded can have a listing, if a copy of it without the original file is for sale.
-    const listings = await (await ownListings()).listingsOf(participant, datasetId);
-    if (listings.length > 0) await unlist(participant, deletion);
+    const listings = await (await ownListings()).listingsOf(openHome, datasetId);
+    if (listings.length > 0) await unlist(openHome, deletion);
   }
 
-  const awaited = await awaitedNodes(participant, begun, deletion.nodes, new ClockWatch(participant.home, clock).trustedMs());
+  const awaited = await awaitedNodes(openHome, begun, deletion.nodes, new ClockWatch(openHome.home, clock).trustedMs());
   const next: Deletion = { ...deletion, state: awaited.length === 0 ? 'deleted' : 'deleting' };
   if (!isDeepStrictEqual(next, begun)) {
     await saveDeletion(documents, next);
@@ -118,21 +118,20 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
 }
 
 /** Stops the work on the dataset, and removes its files and documents. Works offline. */
-async function deleteLocally({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
-  const { documents } = participant;
+async function deleteLocally({ openHome, agenda, changed }: MemberContext, deletion: Deletion): Promise<Deletion> {
+  const { documents } = openHome;
   const { datasetId } = deletion;
   const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
   // Store the end of the dataset's listings and shares now, without waiting for the network.
   // A share delivers a separate part of the dataset, which would otherwise stay available.
-  if (!deletion.ofFeed) await (await ownListings()).storeEndsOf(participant, datasetId);
+  if (!deletion.ofFeed) await (await ownListings()).storeEndsOf(openHome, datasetId);
 
   // Offers stop first, because the job of an offer can start the job of its dataset.
-  for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
-    await agenda.remove({ kind: 'offer', id: offerId });
+  for (const { offerId } of (await unendedSales(openHome, datasetId)).filter(isDraft)) await agenda.remove({ kind: 'offer', id: offerId });
   await agenda.remove({ kind: 'dataset', id: datasetId });
   // Remove only early drafts. A draft whose key has reached the storage nodes may already be an offer, which only the chain can show.
-  for (const { offerId, state } of await unendedSales(participant, datasetId))
+  for (const { offerId, state } of await unendedSales(openHome, datasetId))
     if (state === 'drafted' || state === 'proved') await documents.remove(saleDocument(offerId));
 
   // The dataset's job has stopped, so its record now shows whether a storage node may hold the ciphertext.
@@ -140,18 +139,18 @@ async function deleteLocally({ participant, agenda, changed }: Member, deletion:
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
   const saved = await saveDeletion(documents, { ...deletion, sent });
   // This comes last, so a crash makes the next run repeat the steps above.
-  await eraseDataset(participant, datasetId, { isUnused: deletion.ofFeed === true && !(await hasParts(participant, datasetId)) });
+  await eraseDataset(openHome, datasetId, { isUnused: deletion.ofFeed === true && !(await hasParts(openHome, datasetId)) });
   changed('datasets', 'offers', 'requirements');
   return saved;
 }
 
 /** Ends the dataset's listings, and withdraws its catalogue entry. Returns false if too few storage nodes have confirmed that. */
-async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: Deletion): Promise<boolean> {
-  const owner = participant.keysOf(pseudonymIndex).account.address;
+async function unlist(openHome: TradingHome, { datasetId, pseudonymIndex }: Deletion): Promise<boolean> {
+  const owner = openHome.keysOf(pseudonymIndex).account.address;
   try {
-    if (!tradesByVersion2(participant)) return true;
-    await (await ownListings()).endListingOf(participant, datasetId);
-    await withdrawEntry(participant, { datasetId, pseudonymIndex, owner });
+    if (!tradesByVersion2(openHome)) return true;
+    await (await ownListings()).endListingOf(openHome, datasetId);
+    await withdrawEntry(openHome, { datasetId, pseudonymIndex, owner });
     return true;
   } catch (error) {
     // The deletion can continue at the reachable nodes.
@@ -162,12 +161,15 @@ async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: D
 }
 
 /** Refuses while a version 1 trade needs the dataset, because the owner's program takes part in that delivery. */
-async function requireNoVersion1Trade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
-  const first = await participant.version1;
-  const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
-  const trades = ((await first?.views.trades()) ?? []).filter((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
+async function requireNoVersion1Trade(openHome: OpenHome, { datasetId, name }: DatasetWork): Promise<void> {
+  const version1 = await openHome.version1;
+  const locked = ((await version1?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
+  const trades = ((await version1?.views.trades()) ?? []).filter(
+    (trade) => trade.datasetId === datasetId && locked.includes(trade.offerId),
+  );
   // Update the local records of trades that have ended on the chain, which is possible only while the dataset exists.
-  for (const { offerId: id } of trades.filter(isOver)) await first?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
+  for (const { offerId: id } of trades.filter(isOver))
+    await version1?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
   const running = trades.find((trade) => !isOver(trade));
   if (running === undefined) return;
   throw new AppError('DATASET_IN_TRADE', {

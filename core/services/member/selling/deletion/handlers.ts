@@ -16,12 +16,12 @@ import { type Deletion, describeDeletion, listDeletions, loadDeletion } from '..
 import { partsOf } from '../../data/datasets/lineage.ts';
 import { archiveDataset, renameDataset } from '../../data/datasets/rename-and-archive.ts';
 import { requireOfferView } from '../../history/trades/offer-views.ts';
-import { blockingErrorOf, type Handlers, type Member, secondsView, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, type Handlers, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { beginDeletion } from './delete-dataset.ts';
 
-export function deletionHandlers(member: Member): Handlers<keyof typeof deletionOperations> {
-  const { participant, changed } = member;
+export function deletionHandlers(member: MemberContext): Handlers<keyof typeof deletionOperations> {
+  const { openHome, changed } = member;
   return {
     'dataset.rename': async ({ datasetId, name }) => {
       await renameDataset(member, datasetId as Hex, name);
@@ -35,12 +35,12 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
     },
     'deletion.plan': ({ datasetId, withParts = false }) => planDeletion(member, datasetId as Hex, withParts),
     'dataset.delete': (request, caller) => deleteDataset(member, request, caller),
-    'deletion.list': (request) => listDeletions(participant, request, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
+    'deletion.list': (request) => listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
     'received.delete': async ({ offerId }) => {
-      const first = await participant.version1;
-      const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
+      const version1 = await openHome.version1;
+      const older = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
       // Deleting received data must work offline, so the offer is looked up without requiring the chain, even for a command.
-      await deleteReceived(participant, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
+      await deleteReceived(openHome, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};
     },
@@ -48,17 +48,17 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
 }
 
 /** Previews a deletion: the dataset's parts, the number of open offers, and how long the storage nodes must keep the data for buyers. */
-async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
-  const ids = new Set(await partsOf(participant, datasetId));
-  const works = (await datasets(participant)).filter((work) => ids.has(work.datasetId));
+async function planDeletion({ openHome }: MemberContext, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
+  const ids = new Set(await partsOf(openHome, datasetId));
+  const works = (await datasets(openHome)).filter((work) => ids.has(work.datasetId));
   const parts = works.map((work) => ({ datasetId: work.datasetId, name: work.name }));
 
   const readOffers = async () => {
     const offers = [];
     for (const ownId of [datasetId, ...(withParts ? ids : [])])
-      for (const id of [ownId, ...(await copyRecordOf(participant, ownId)).copyIds])
-        offers.push(...(await participant.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
-    const now = await participant.trade.timeSeconds();
+      for (const id of [ownId, ...(await copyRecordOf(openHome, ownId)).copyIds])
+        offers.push(...(await openHome.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
+    const now = await openHome.trade.timeSeconds();
     const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));
     return { open: offers.filter(({ state }) => state === 'open').length, keptUntil: times.length === 0 ? null : Math.max(...times) };
   };
@@ -66,15 +66,15 @@ async function planDeletion({ participant }: Member, datasetId: Hex, withParts: 
 }
 
 async function deleteDataset(
-  member: Member,
+  member: MemberContext,
   { withParts = false, ...request }: RequestOf<'dataset.delete'>,
   caller: Caller,
 ): Promise<ResponseOf<'dataset.delete'>> {
-  const { participant, agenda } = member;
+  const { openHome, agenda } = member;
   const datasetId = request.datasetId as Hex;
-  const parts = withParts ? await partsOf(participant, datasetId) : [];
+  const parts = withParts ? await partsOf(openHome, datasetId) : [];
   // All decisions are saved before any slow step, so an interruption loses none of them.
-  for (const id of [datasetId, ...parts]) await beginDeletion(participant, id);
+  for (const id of [datasetId, ...parts]) await beginDeletion(openHome, id);
 
   const runDeletion = async (id: Hex): Promise<DeletionView> => {
     const job = { kind: 'deletion', id } as const;
@@ -83,7 +83,7 @@ async function deleteDataset(
       () => blockingErrorOf(member, job),
       (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
     );
-    return describeDeletion((await loadDeletion(participant.documents, id)) as Deletion, blockingError);
+    return describeDeletion((await loadDeletion(openHome.documents, id)) as Deletion, blockingError);
   };
   const view = await runDeletion(datasetId);
   return { ...view, parts: await mapConcurrently(parts, 1, runDeletion) };

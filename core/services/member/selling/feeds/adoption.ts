@@ -14,13 +14,13 @@ import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
 import { eraseDataset, requireDataset } from '../../data/datasets/datasets.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { otherDatasetIds } from '../../home/period-names.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
 
 interface AdoptionContext {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly feed: StoredFeed;
   readonly closed: ClosedPeriods;
   /** Called before the feed fetches a record that was made after this home's backup. */
@@ -34,7 +34,7 @@ interface AdoptionContext {
  */
 export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
   const { member, feed, closed } = context;
-  const { documents, index, keysOf } = member.participant;
+  const { documents, index, keysOf } = member.openHome;
   const owner = keysOf(feed.pseudonymIndex).account.address;
   const history = createChainHistory(index);
   const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId));
@@ -47,10 +47,10 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
     member.closing.throwIfAborted();
     const work = await load(datasetId);
     if (work?.state === 'ready' || work?.state === 'recorded') continue;
-    const salt = work?.salt ?? (await history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId));
+    const salt = work?.salt ?? (await history.saltIn(transactionHash, (candidate) => datasetIdOf(owner, candidate) === datasetId));
     const period = salt === null ? null : periodOfSalt(feed.listingId, salt);
     if (period === null || (!closed.has(period) && period < feed.goneBefore)) continue;
-    if (work && 'headerHash' in work && work.headerHash === (await member.participant.chain.dataRecord(datasetId))?.headerHash) continue;
+    if (work && 'headerHash' in work && work.headerHash === (await member.openHome.chain.dataRecord(datasetId))?.headerHash) continue;
     await context.onRestored();
     if (!(await fetchRecorded(context, period, record))) isComplete = false;
   }
@@ -73,7 +73,7 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
 
 async function fetchRecorded(context: AdoptionContext, period: number, record: RecordedDataset): Promise<boolean> {
   const { member, feed, closed } = context;
-  const { participant, agenda, closing } = member;
+  const { openHome, agenda, closing } = member;
   const { datasetId } = record;
   const reason = say`This period was recorded before the home was restored, and its data could not be fetched.`;
   const earlier = await closed.get(period);
@@ -82,12 +82,12 @@ async function fetchRecorded(context: AdoptionContext, period: number, record: R
   // After the backup was made, the original home rebuilt this period with late readings. Buyers may have that dataset, so it replaces ours.
   else await closed.replace({ ...emptyPeriod(member, period), datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
-  await eraseDataset(participant, datasetId, { isUnused: false });
+  await eraseDataset(openHome, datasetId, { isUnused: false });
 
   const { DatasetFetcher } = await import('../../data/datasets/dataset-fetcher.ts');
-  const fetcher = new DatasetFetcher(participant, { signal: closing });
+  const fetcher = new DatasetFetcher(openHome, { signal: closing });
   try {
-    const { state } = await fetcher.fetch({ keys: participant.keysOf(feed.pseudonymIndex), item: record });
+    const { state } = await fetcher.fetch({ keys: openHome.keysOf(feed.pseudonymIndex), item: record });
     if (state !== 'deleted') await adopt(context, period, datasetId);
     return true;
   } catch (error) {
@@ -99,17 +99,17 @@ async function fetchRecorded(context: AdoptionContext, period: number, record: R
 
 /** Makes a stored dataset the dataset of its period. Deletes it instead if the period already has another one. */
 async function adopt({ member, feed, closed }: AdoptionContext, period: number, datasetId: Hex): Promise<void> {
-  const { participant } = member;
+  const { openHome } = member;
   const earlier = await closed.get(period);
   if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
-  const work = { ...(await requireDataset(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
-  await participant.documents.save(datasetDocument(datasetId), work);
-  const tables = await participant.tables;
+  const work = { ...(await requireDataset(openHome, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
+  await openHome.documents.save(datasetDocument(datasetId), work);
+  const tables = await openHome.tables;
   const { columns, rows } = await tables.document(datasetId);
   await closed.save({ ...emptyPeriod(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });
 }
 
-function emptyPeriod({ participant }: Member, period: number): ClosedPeriod {
-  const closedAtMs = participant.clock.nowMs();
+function emptyPeriod({ openHome }: MemberContext, period: number): ClosedPeriod {
+  const closedAtMs = openHome.clock.nowMs();
   return { version: 1, period, closedAtMs, datasetId: null, rows: 0, series: 0, reason: null, late: 0, cursor: 0 };
 }

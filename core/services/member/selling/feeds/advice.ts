@@ -6,7 +6,7 @@
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { READINGS_MAX } from '../../../../dataset/readings/readings.ts';
 import { CELLS_MAX } from '../../../../dataset/readings/table-of-readings.ts';
-import { placeOfFact } from '../../../../dataset/table/facts.ts';
+import { indexOfFact } from '../../../../dataset/table/facts.ts';
 import type { FeedPlanView } from '../../../../operations/feeds.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import { expectedValues, type FeedPromise, rowInterval } from '../../../../sharing/listings/coverage.ts';
@@ -18,14 +18,14 @@ const COVERAGES = [95, 90, 80, 70, 50];
 const GAP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240];
 /** A suggested gap is at least this many intervals long, so two consecutive readings may be lost without breaking the promise. */
 const GAP_INTERVALS = 3;
-const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, place) => 1000 * (place + 1))];
+const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, index) => 1000 * (index + 1))];
 /** The series count as having different times if there are more rows than this for each reading of the fastest one. */
 const SPLIT_RATIO = 1.1;
 /** Allows for the error of a measured rate. */
 const TOLERANCE = 0.98;
 const NAMES_SHOWN = 5;
 
-const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[placeOfFact('time', fact) as number] ?? 0);
+const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[indexOfFact('time', fact) as number] ?? 0);
 
 /** Returns round bounds that most past periods meet. The other periods are outages, which the promise should exclude. */
 export function suggestedPromise(
@@ -80,7 +80,7 @@ function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layou
   const periodMs = 1000 * periodSeconds;
   const cycles = Math.round(periodMs * readingsPerMs(fastest));
   const rawRows = Math.round(cycles * rowsPerReading(rates, fastest));
-  const changing = columns.find((_, place) => rates[place]?.reportsChanges);
+  const changing = columns.find((_, index) => rates[index]?.reportsChanges);
   const rows = every === null ? rawRows : Math.min(changing === undefined ? rawRows : Infinity, periodMs / every.ms);
   const cells = rows * (columns.length + 1);
 

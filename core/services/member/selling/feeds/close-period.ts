@@ -10,7 +10,7 @@ import type { Cursor, JournalReader } from '../../../../dataset/readings/reading
 import { type MadeTable, readableTable } from '../../../../dataset/readings/table-of-readings.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { checkTemplate, resultOf } from '../../../../sharing/listings/template-check.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
 import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
@@ -19,7 +19,7 @@ import { type PeriodTable, periodTable } from './period-table.ts';
 import { type ClosedPeriod, gapWaitEndMs, type StoredFeed } from './records.ts';
 
 interface ClosingContext {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly selling: Selling;
   readonly closed: ClosedPeriods;
   readonly journal: JournalReader;
@@ -37,7 +37,7 @@ export async function closePeriod(context: ClosingContext, period: number): Prom
   const { member, closed, journal, feed, promised, cursor } = context;
   if (closed.has(period)) return closeAgain(context, period);
   const made = await periodTable(journal, feed, promised, period, cursor);
-  if (made?.table && (await awaitsReadings(feed, made.table, period, member.participant.clock.nowMs()))) return 'incomplete';
+  if (made?.table && (await awaitsReadings(feed, made.table, period, member.openHome.clock.nowMs()))) return 'incomplete';
   if (made !== null) await closed.save(await withDataset(context, period, made));
   return made;
 }
@@ -82,7 +82,7 @@ async function withDataset(context: ClosingContext, period: number, { table, che
     version: 1,
     period,
     datasetId: table && (await closed.addDataset(feed, period, table)),
-    closedAtMs: member.participant.clock.nowMs(),
+    closedAtMs: member.openHome.clock.nowMs(),
     rows: table?.rows ?? 0,
     series: feed.columns.length,
     reason,

@@ -23,7 +23,7 @@ import { whileOnline } from '../../../../sharing/while-online.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { newDataset } from '../../data/datasets/tables.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { unendedSales } from '../offers/withdrawal.ts';
@@ -38,10 +38,10 @@ export function periodName({ name, cadence }: StoredFeed, period: number): strin
  * Stores a feed's table as a dataset that the lists of datasets hide.
  * It needs no lineage (the record of where its data came from), because it is never sold exclusively.
  */
-export async function addFeedDataset(participant: LocalHome, work: DatasetWork, table: MadeTable): Promise<Hex> {
-  const tables = await participant.tables;
+export async function addFeedDataset(openHome: LocalHome, work: DatasetWork, table: MadeTable): Promise<Hex> {
+  const tables = await openHome.tables;
   await tables.writeTable(work.datasetId, table, {});
-  await participant.documents.save(datasetDocument(work.datasetId), { ...work, ofFeed: true });
+  await openHome.documents.save(datasetDocument(work.datasetId), { ...work, ofFeed: true });
   await tables.finishImport(work.datasetId);
   return work.datasetId;
 }
@@ -65,7 +65,7 @@ export function verdictOf({ miss, columns }: Pick<PeriodCheck, 'miss' | 'columns
 export type Timing = 'in-time' | 'pending' | 'overdue';
 
 export class ClosedPeriods extends PeriodDocuments {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #listingId: Hex;
   /**
    * For each set of conditions, the periods that cannot be sold under it.
@@ -80,8 +80,8 @@ export class ClosedPeriods extends PeriodDocuments {
   /** Orders the writes, because views and offers store verdicts while the feed counts late readings and removes periods. */
   readonly #mutex = createQueue();
 
-  constructor(member: Member, listingId: Hex) {
-    super(member.participant, listingId);
+  constructor(member: MemberContext, listingId: Hex) {
+    super(member.openHome, listingId);
     this.#member = member;
     this.#listingId = listingId;
   }
@@ -94,7 +94,7 @@ export class ClosedPeriods extends PeriodDocuments {
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId) return { miss: null, columns: [] };
     try {
-      return await (await this.#member.participant.tables).checkPeriod(datasetId, promised, period);
+      return await (await this.#member.openHome.tables).checkPeriod(datasetId, promised, period);
     } catch (error) {
       if (!isAppError(error)) throw error;
       return { miss: sentenceOf(error.sentences.what), columns: [] };
@@ -129,7 +129,7 @@ export class ClosedPeriods extends PeriodDocuments {
   async timings(feed: DeadlinePromise, periods: readonly number[]): Promise<Map<number, Timing>> {
     const timings = new Map<number, Timing>();
     if (feed.recordWithinSeconds === undefined) return timings;
-    const { index } = this.#member.participant;
+    const { index } = this.#member.openHome;
     const readTiming = (period: number, datasetId: Hex) =>
       index.read((tables, newest): Timing => {
         if (isInTime(feed, period, tables.recordedSeconds(datasetId))) return 'in-time';
@@ -155,37 +155,32 @@ export class ClosedPeriods extends PeriodDocuments {
 
   /** Whether the period's dataset has never left the home, and no job or offer is about to send it. */
   async isUnsent(period: number): Promise<boolean> {
-    const { participant, agenda } = this.#member;
+    const { openHome, agenda } = this.#member;
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
-    if ((await loadDeletion(participant.documents, datasetId)) !== undefined) return false;
-    if ((await unendedSales(participant, datasetId)).length > 0) return false;
-    return (await participant.documents.load(datasetDocument(datasetId)))?.state === 'imported';
+    if ((await loadDeletion(openHome.documents, datasetId)) !== undefined) return false;
+    if ((await unendedSales(openHome, datasetId)).length > 0) return false;
+    return (await openHome.documents.load(datasetDocument(datasetId)))?.state === 'imported';
   }
 
   async takesLateReadings(feed: DeadlinePromise, period: number): Promise<boolean> {
-    return this.#member.participant.clock.nowMs() < deadlineMs(feed, period) && (await this.isUnsent(period));
+    return this.#member.openHome.clock.nowMs() < deadlineMs(feed, period) && (await this.isUnsent(period));
   }
 
   /** Gives a period another dataset, unless its upload has begun. Returns whether it did. No offer may be drafted meanwhile. */
   async replace(closed: ClosedPeriod): Promise<boolean> {
     const replaced = (await this.get(closed.period))?.datasetId;
     if (!replaced || !(await this.isUnsent(closed.period))) return false;
-    await this.save({ ...closed, replaced, replacedAtMs: this.#member.participant.clock.nowMs() });
+    await this.save({ ...closed, replaced, replacedAtMs: this.#member.openHome.clock.nowMs() });
     await deletePeriodDataset(this.#member, replaced);
     return true;
   }
 
   /** Stores the table of a period as a dataset. It is not recorded yet. */
   addDataset(feed: StoredFeed, period: number, table: MadeTable): Promise<Hex> {
-    const { participant } = this.#member;
-    const work = newDataset(
-      participant,
-      feed.pseudonymIndex,
-      periodName(feed, period),
-      periodSalt(feed.listingId, period, participant.random),
-    );
-    return addFeedDataset(participant, feed.sealedData ? { ...work, sealed: { listingSalt: feed.salt, period } } : work, table);
+    const { openHome } = this.#member;
+    const work = newDataset(openHome, feed.pseudonymIndex, periodName(feed, period), periodSalt(feed.listingId, period, openHome.random));
+    return addFeedDataset(openHome, feed.sealedData ? { ...work, sealed: { listingSalt: feed.salt, period } } : work, table);
   }
 
   /**
@@ -213,7 +208,7 @@ export class ClosedPeriods extends PeriodDocuments {
       }
 
       const { datasetId } = closed;
-      if (datasetId === null || (await loadDeletion(this.#member.participant.documents, datasetId)) !== undefined) continue;
+      if (datasetId === null || (await loadDeletion(this.#member.openHome.documents, datasetId)) !== undefined) continue;
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
       const timing = (await this.timings(feed, [period])).get(period) ?? 'in-time';
       if (timing === 'overdue') unfit.add(period);
@@ -238,7 +233,7 @@ export class ClosedPeriods extends PeriodDocuments {
   override async remove(period: number): Promise<void> {
     const datasetId = (await this.get(period))?.datasetId;
     if (datasetId) await deletePeriodDataset(this.#member, datasetId);
-    deleteSummaries(this.#member.participant.folders.periodSummaries('own', this.#listingId), period, period);
+    deleteSummaries(this.#member.openHome.folders.periodSummaries('own', this.#listingId), period, period);
     await this.#mutex(() => super.remove(period));
     for (const unfit of this.#unfit.values()) unfit.delete(period);
   }

@@ -66,9 +66,9 @@ export const rolesByName = (columns: readonly FeedColumn[]): ColumnRole[] =>
 export function withRules(chosen: readonly FeedColumn[], every: Cadence['every'], roles: readonly ColumnRole[]) {
   const warnings: LocalizedText[] = [];
   const suggestedTakes: { title: string; take: 'last' }[] = [];
-  const columns = chosen.map((column, place): FeedColumn => {
+  const columns = chosen.map((column, index): FeedColumn => {
     const { title, take } = column;
-    const role = column.series === null ? 'measurement' : (roles[place] ?? 'measurement');
+    const role = column.series === null ? 'measurement' : (roles[index] ?? 'measurement');
     if (take !== undefined && every === null)
       throw invalidChoice(say`You chose how to combine the readings of the column "${title}", but no interval to combine them over.`);
     if (every === null || column.kind === 'text') return column;
@@ -89,8 +89,8 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
 /** Warns of counters, codes and states that use the mean because an earlier release created their feed. */
 export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['every']): LocalizedText[] {
   if (every?.take !== 'mean') return [];
-  return rolesByName(columns).flatMap((role, place) => {
-    const { title, take } = columns[place] as FeedColumn;
+  return rolesByName(columns).flatMap((role, index) => {
+    const { title, take } = columns[index] as FeedColumn;
     if (role === 'measurement' || take !== undefined) return [];
     return listed(
       [meanWarning(title, role), say`You cannot change later how a column's readings are combined. That would need a new feed.`],

@@ -47,7 +47,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
 
   const unknown = unknownRateReason(promise, layout);
   if (unknown !== null) throw needsInterval(unknown);
-  const intervalsMs = rates.map((rate, place) => (columns[place]?.series === null ? null : cellInterval(rate, cadence)));
+  const intervalsMs = rates.map((rate, index) => (columns[index]?.series === null ? null : cellInterval(rate, cadence)));
   const lengthMs = shortestPeriodMs(layout);
   const needed = (intervalMs: number) => neededValues(coverage, lengthMs, intervalMs);
   const slots = countedColumns(promise, columns).map((column) => {
@@ -94,7 +94,7 @@ function needsInterval(what: LocalizedText) {
 function gapClaims(seconds: number, layout: Layout): Claim[] {
   const { columns, cadence, rates } = layout;
   const rowMs = rowInterval(rates.map((rate) => cellInterval(rate, cadence)));
-  const changing = columns.find((_, place) => rates[place]?.reportsChanges);
+  const changing = columns.find((_, index) => rates[index]?.reportsChanges);
   if (rowMs === null && changing !== undefined) throw needsInterval(onlyChanges(changing));
   if (rowMs !== null && 1000 * seconds < rowMs)
     throw invalidChoice(say`The rows are ${rowMs / 1000} s apart, so no period could meet this promise.`, say`Allow a longer gap.`);

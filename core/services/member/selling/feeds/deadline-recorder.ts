@@ -9,7 +9,7 @@ import { isSkipped, type Listing } from '../../../../sharing/listings/listing.ts
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { deadlineRemedy } from '../../work/health/rules.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';
@@ -20,7 +20,7 @@ const RETRY_MS = 2 * 60_000;
 const jobOf = (id: Hex) => ({ kind: 'dataset', id }) as const;
 
 export class Recorder {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #selling: Selling;
   readonly #closed: ClosedPeriods;
   /** The periods to check, each with the dataset that is being recorded. */
@@ -28,7 +28,7 @@ export class Recorder {
   /** The versions of the feed's listing, newest first. */
   #versions: readonly Listing[] = [];
 
-  constructor(member: Member, selling: Selling, closed: ClosedPeriods) {
+  constructor(member: MemberContext, selling: Selling, closed: ClosedPeriods) {
     this.#member = member;
     this.#selling = selling;
     this.#closed = closed;
@@ -56,14 +56,14 @@ export class Recorder {
    * that the chain already has (adoption.ts, rule O8). Otherwise a period could be recorded twice.
    */
   async reconcile(feed: StoredFeed, versions: readonly Listing[]): Promise<StoredFeed['recording']> {
-    const { participant, agenda, changed } = this.#member;
+    const { openHome, agenda, changed } = this.#member;
     const { cadence, recordWithinSeconds = 0, recording } = feed;
     const dueFrom = recording?.dueFrom ?? 0;
     // After the program starts, and after each new version of the listing, check every period whose deadline may not have passed.
     if (versions.length !== this.#versions.length) for (const period of this.#closed.numbers) if (period >= dueFrom) this.add(period);
     this.#versions = versions.toReversed();
 
-    const blockSeconds = participant.index.status().blockSeconds ?? 0;
+    const blockSeconds = openHome.index.status().blockSeconds ?? 0;
     const periods = [...this.#pending.keys()].sort((left, right) => left - right);
     const timings = await this.#closed.timings(feed, periods);
     let isOverdue = recording?.isOverdue ?? false;
@@ -95,7 +95,7 @@ export class Recorder {
   async #datasetForSale({ cadence }: StoredFeed, period: number): Promise<Hex | null> {
     if (isSkipped(this.#versions, period)) return null;
     const datasetId = (await this.#closed.get(period))?.datasetId;
-    if (!datasetId || (await loadDeletion(this.#member.participant.documents, datasetId)) !== undefined) return null;
+    if (!datasetId || (await loadDeletion(this.#member.openHome.documents, datasetId)) !== undefined) return null;
     for (const listing of this.#versions)
       if ((await this.#closed.verdict(period, { ...listing, cadence })).reason === null) return datasetId;
     return null;
@@ -106,10 +106,10 @@ export class Recorder {
    * The job is never saved to disk, because in a restored backup it would run before the feed has adopted the chain's records.
    */
   async #record(period: number, datasetId: Hex): Promise<void> {
-    const { agenda, participant } = this.#member;
+    const { agenda, openHome } = this.#member;
     const job = agenda.view(jobOf(datasetId));
     const hasStopped = job?.state === 'failed' || job?.state === 'paused';
-    if (hasStopped && Math.abs(participant.clock.nowMs() - job.restingSinceMs) >= RETRY_MS) await agenda.remove(jobOf(datasetId));
+    if (hasStopped && Math.abs(openHome.clock.nowMs() - job.restingSinceMs) >= RETRY_MS) await agenda.remove(jobOf(datasetId));
     agenda.resume([jobOf(datasetId)]);
     this.#pending.set(period, datasetId);
   }

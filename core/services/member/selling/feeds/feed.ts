@@ -16,7 +16,7 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import { loadListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
@@ -29,7 +29,7 @@ import { OpenPeriods } from './open-periods.ts';
 import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
 
 export interface FeedPorts {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly sources: Sources;
   readonly selling: Selling;
 }
@@ -66,7 +66,7 @@ export class Feed {
 
   private constructor(ports: FeedPorts, stored: StoredFeed, listing: StoredListing, closed: ClosedPeriods) {
     this.#ports = ports;
-    this.#clockWatch = new ClockWatch(ports.member.participant.home, ports.member.participant.clock);
+    this.#clockWatch = new ClockWatch(ports.member.openHome.home, ports.member.openHome.clock);
     this.#stored = stored;
     this.#listing = listing;
     this.#calendar = this.#calendarOf(listing);
@@ -109,7 +109,7 @@ export class Feed {
   }
 
   begin(): void {
-    this.#begunAtMs = this.#ports.member.participant.clock.nowMs();
+    this.#begunAtMs = this.#ports.member.openHome.clock.nowMs();
     this.task.start();
   }
 
@@ -139,7 +139,7 @@ export class Feed {
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
     // Reload the listing, because a restored home may have learnt of a version with skipped periods since the feed's last step.
-    const skipping = skippingVersions((await loadListing(this.#ports.member.participant, this.#stored.listingId)) ?? this.#listing);
+    const skipping = skippingVersions((await loadListing(this.#ports.member.openHome, this.#stored.listingId)) ?? this.#listing);
     const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
     return this.closed.onSale(this.#stored, { ...wanted, isDue });
   }
@@ -154,7 +154,7 @@ export class Feed {
 
   /** One run of the background task, which closes at most one period. Returns the pause before the next run. */
   async #step(): Promise<number> {
-    const { clock } = this.#ports.member.participant;
+    const { clock } = this.#ports.member.openHome;
     if (this.#adoption !== undefined) await this.#removeExpired();
     if (await this.#followListing()) await this.#savePosition();
     if (this.#stored.state !== 'ended') await this.#poll();
@@ -175,7 +175,7 @@ export class Feed {
   async #followListing(): Promise<boolean> {
     const { member } = this.#ports;
     const stored = this.#stored;
-    const listing = stored.state === 'ended' ? undefined : await loadListing(member.participant, stored.listingId);
+    const listing = stored.state === 'ended' ? undefined : await loadListing(member.openHome, stored.listingId);
     if (listing === undefined) return false;
     if (listing !== this.#listing) {
       this.#calendar = this.#calendarOf(listing);
@@ -192,12 +192,12 @@ export class Feed {
 
   #calendarOf({ versions }: StoredListing): Calendar {
     const listings = versions.map(({ listing }) => listing);
-    return calendarOf(listings, this.#ports.member.participant.clock.nowMs());
+    return calendarOf(listings, this.#ports.member.openHome.clock.nowMs());
   }
 
   async #poll(): Promise<void> {
     const { member, sources } = this.#ports;
-    const nowMs = member.participant.clock.nowMs();
+    const nowMs = member.openHome.clock.nowMs();
     if (await this.open.poll(await sources.journalOf(this.#stored.source), this.#stored, nowMs)) member.changed('feeds');
     if (this.#begunAtMs === undefined) return;
     this.#begunAtMs = Math.min(this.#begunAtMs, nowMs);
@@ -206,7 +206,7 @@ export class Feed {
 
   async #adopt(): Promise<void> {
     const { member, selling } = this.#ports;
-    const atMs = member.participant.clock.nowMs();
+    const atMs = member.openHome.clock.nowMs();
     if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
     const context = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#suspendRetention() };
     this.#adoption = { atMs, isComplete: await adoptPeriods(context) };
@@ -245,7 +245,7 @@ export class Feed {
   async #recordInTime(): Promise<void> {
     const stored = this.#stored;
     if (this.recorder === undefined || stored.state === 'ended') return;
-    const listing = await loadListing(this.#ports.member.participant, stored.listingId);
+    const listing = await loadListing(this.#ports.member.openHome, stored.listingId);
     const recording = await this.recorder.reconcile(stored, listing?.versions.map((version) => version.listing) ?? []);
     if (!isDeepStrictEqual(recording, stored.recording)) await this.#save({ ...stored, recording });
   }
@@ -259,7 +259,7 @@ export class Feed {
     const { listingId, cadence, graceMs, waitMs } = this.#stored;
     const datasetId = (await this.closed.get(period))?.datasetId;
     const { reason } = await this.closed.verdict(period, this.promised);
-    const isOld = periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.participant.clock.nowMs();
+    const isOld = periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.openHome.clock.nowMs();
     if (!datasetId || reason !== null || isOld) return;
     const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
     if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))
@@ -271,9 +271,9 @@ export class Feed {
    * The owner may have raised the retention time after that backup, and needs time to do so again.
    */
   async #suspendRetention(): Promise<void> {
-    const { participant, host } = this.#ports.member;
+    const { openHome, host } = this.#ports.member;
     const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;
-    const nowMs = participant.clock.nowMs();
+    const nowMs = openHome.clock.nowMs();
     if (this.#adoption !== undefined || nowMs < keepAllUntilMs) return;
     const untilMs = nowMs + RETENTION_PAUSE_MS;
     await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
@@ -289,7 +289,7 @@ export class Feed {
     const trustedMs = this.#clockWatch.trustedMs();
     if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
     // The clock watch cannot see every jump of the clock, so the chain's time has to agree too.
-    const chainMs = 1000 * (member.participant.index.status().blockSeconds ?? 0);
+    const chainMs = 1000 * (member.openHome.index.status().blockSeconds ?? 0);
     const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
     const newest = expired.at(-1);
     if (newest === undefined) return;
@@ -301,7 +301,7 @@ export class Feed {
   /** Stores the feed's position in the journal and on the chain, and lets the source drop earlier readings. */
   async #savePosition(): Promise<void> {
     const { member, sources } = this.#ports;
-    const { clock, index } = member.participant;
+    const { clock, index } = member.openHome;
     const { source, listingId, state, columns, cursor: before, checkedBlock: checked } = this.#stored;
     const cursor = this.open.needed ?? before;
     const checkedBlock = this.#adoption?.isComplete ? (index.status().block ?? checked) : checked;
@@ -312,7 +312,7 @@ export class Feed {
   }
 
   async #save(stored: StoredFeed): Promise<void> {
-    await this.#ports.member.participant.documents.save(feedDocument(stored.listingId), stored);
+    await this.#ports.member.openHome.documents.save(feedDocument(stored.listingId), stored);
     this.#stored = stored;
   }
 }

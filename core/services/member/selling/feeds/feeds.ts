@@ -20,7 +20,7 @@ import { saveTerms } from '../../data/terms-of-use.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import { requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing, loadListing, requireListing } from '../listings/own-listings.ts';
 import { exposureWarning, requireAgreement } from '../shares/exposure.ts';
@@ -45,9 +45,9 @@ type Operation = keyof typeof feedOperations;
  */
 const SHARED_SOURCE_MS = 200;
 
-export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
+export async function openFeeds(member: MemberContext, sources: Sources, selling: Selling): Promise<OpenFeeds> {
   const feeds = new OpenFeeds({ member, sources, selling });
-  for (const stored of await member.participant.records(feedDocument)) await feeds.resume(stored);
+  for (const stored of await member.openHome.records(feedDocument)) await feeds.resume(stored);
   return feeds;
 }
 
@@ -122,11 +122,11 @@ export class OpenFeeds implements Feature<Operation> {
   /** Loads a stored feed. A feed without a listing is a leftover of a refused or interrupted `feed.add`, and is removed. */
   async resume(stored: StoredFeed): Promise<void> {
     const { member, sources } = this.#ports;
-    await removeExample(member.participant, stored);
-    const listing = await loadListing(member.participant, stored.listingId);
+    await removeExample(member.openHome, stored);
+    const listing = await loadListing(member.openHome, stored.listingId);
     if (listing === undefined) {
       await sources.release(stored.source, stored.listingId);
-      return removeRecord(member.participant.documents, feedDocument(stored.listingId));
+      return removeRecord(member.openHome.documents, feedDocument(stored.listingId));
     }
     const feed = await Feed.load(this.#ports, stored, listing);
     this.#all.push(feed);
@@ -151,7 +151,7 @@ export class OpenFeeds implements Feature<Operation> {
 
   async #planUnchecked(choice: PlannedChoice, kept?: FeedColumn[]): Promise<Plan> {
     const { member, sources } = this.#ports;
-    return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs(), kept);
+    return planFeed(await sources.journalOf(choice.source), choice, member.openHome.clock.nowMs(), kept);
   }
 
   /**
@@ -188,22 +188,22 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   async #checkRoom(feed: Sized & Pick<StoredFeed, 'pseudonymIndex'>, rows: number, replaced?: Hex): Promise<LocalizedText[]> {
-    const { participant } = this.#ports.member;
+    const { openHome } = this.#ports.member;
     const others: FeedSize[] = [];
     for (const { stored, closed } of this.#all) {
-      const listing = await loadListing(participant, stored.listingId);
+      const listing = await loadListing(openHome, stored.listingId);
       if (listing === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
       others.push({ ...sizeOf(stored, newestListing(listing).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
     }
-    return checkRoom(await fetchLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
+    return checkRoom(await fetchLimits(openHome, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
   async #add(choice: PlannedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms' | 'skipped'>, isSealed = false): Promise<Feed> {
     const { member, sources, selling } = this.#ports;
-    const { participant } = member;
+    const { openHome } = member;
     const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
-    requireUpgraded(participant);
-    const owner = participant.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
+    requireUpgraded(openHome);
+    const owner = openHome.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
     if (owner === undefined)
       throw invalidChoice(
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
@@ -215,8 +215,8 @@ export class OpenFeeds implements Feature<Operation> {
     // A feed for partners skips that check, because it sends only what its shares cover, and each share asks for consent itself.
     if (shared === undefined) await requireAgreement(member, choice.acceptUnsealed, [footprintOfPlan(source, plan)]);
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = plan;
-    const terms = await saveTerms(participant, choice.terms ?? null);
-    const salt = toHex(participant.random.bytes(32));
+    const terms = await saveTerms(openHome, choice.terms ?? null);
+    const salt = toHex(openHome.random.bytes(32));
     const stored: StoredFeed = {
       version: 1,
       listingId: listingIdOf(owner, salt),
@@ -224,7 +224,7 @@ export class OpenFeeds implements Feature<Operation> {
       pseudonymIndex,
       ...(isSealed && { sealedData: true }),
       name,
-      createdAtMs: participant.clock.nowMs(),
+      createdAtMs: openHome.clock.nowMs(),
       state: 'running',
       source,
       columns,
@@ -238,16 +238,16 @@ export class OpenFeeds implements Feature<Operation> {
       ...(choice.unpromised && { unpromised: choice.unpromised }),
       cursor: 0,
       goneBefore: 0,
-      checkedBlock: participant.index.status().block ?? 0,
+      checkedBlock: openHome.index.status().block ?? 0,
     };
 
-    if (isSealed) await participant.membership.noteSeals();
-    if (isAdapted(stored)) await participant.membership.noteAdaptedFeeds();
-    await participant.documents.save(feedDocument(stored.listingId), stored);
+    if (isSealed) await openHome.membership.noteSeals();
+    if (isAdapted(stored)) await openHome.membership.noteAdaptedFeeds();
+    await openHome.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, soldColumns(columns), name);
       const listed = { ...promised, price, admits, needsApproval, description, keywords, terms, rows, hours: choice.hours ?? undefined };
-      await publishFeed(participant, selling, stored, { ...listed, ...shared }, choice.chart === false ? null : example);
+      await publishFeed(openHome, selling, stored, { ...listed, ...shared }, choice.chart === false ? null : example);
     } finally {
       await this.resume(stored);
       member.changed('feeds', 'sources');
@@ -263,7 +263,7 @@ export class OpenFeeds implements Feature<Operation> {
 
   #paused(stored: StoredFeed): StoredFeed {
     if (requireUnended(stored).state === 'paused') return stored;
-    return { ...stored, state: 'paused', ...(stored.sealedData && { pausedAtMs: this.#ports.member.participant.clock.nowMs() }) };
+    return { ...stored, state: 'paused', ...(stored.sealedData && { pausedAtMs: this.#ports.member.openHome.clock.nowMs() }) };
   }
 
   /**
@@ -274,7 +274,7 @@ export class OpenFeeds implements Feature<Operation> {
     const { pausedAtMs: _, ...resumed } = { ...requireUnended(stored), state: 'running' as const };
     if (!skipsPaused || stored.state !== 'paused') return resumed;
     const newestClosed = this.#requireFeed(stored.listingId).closed.numbers.at(-1) ?? -1;
-    const skipped = pausedPeriods(stored, newestClosed, this.#ports.member.participant.clock.nowMs());
+    const skipped = pausedPeriods(stored, newestClosed, this.#ports.member.openHome.clock.nowMs());
     return this.#publishRevision(resumed, { name: stored.name }, [skipped]);
   }
 
@@ -284,7 +284,7 @@ export class OpenFeeds implements Feature<Operation> {
    */
   async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>, skipped: Listing['skipped'] = []): Promise<StoredFeed> {
     const { member, sources, selling } = this.#ports;
-    const before = await currentListing(member.participant, requireUnended(stored).listingId);
+    const before = await currentListing(member.openHome, requireUnended(stored).listingId);
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = request;
     const { newName: name = before.title } = request;
     const settings = mapFeedSettings((_, setting) => request[setting] ?? settingsOf(stored)[setting]);
@@ -307,7 +307,7 @@ export class OpenFeeds implements Feature<Operation> {
     if (lost !== null) throw lost;
     if (addColumns.length > 0 && !stored.sealedData) {
       const added = seriesOf(addColumns);
-      const spans = spansOf(stored, await requireListing(member.participant, stored.listingId));
+      const spans = spansOf(stored, await requireListing(member.openHome, stored.listingId));
       await requireAgreement(
         member,
         request.acceptUnsealed,
@@ -318,10 +318,10 @@ export class OpenFeeds implements Feature<Operation> {
     const promised = await revisedConditions(journal, revised, before, request);
     if (template) requireFit(revised, { ...promised, everyReading: before.everyReading });
     if (before.sealedData && !request.publicConditions) requireNoNewPublicColumns(promised.conditions, before.conditions);
-    const terms = request.terms === undefined ? before.terms : await saveTerms(member.participant, request.terms);
+    const terms = request.terms === undefined ? before.terms : await saveTerms(member.openHome, request.terms);
     // Changing the operating hours needs the chain's time.
     // Offline, the version would get this computer's time, and a slow clock could excuse periods that were already missed.
-    if (request.hours !== undefined) await member.participant.trade.timeSeconds();
+    if (request.hours !== undefined) await member.openHome.trade.timeSeconds();
     const { admits, everyReading, rows } = before;
     const hours = revisedHours(before, request.hours);
     const content = {
@@ -336,8 +336,8 @@ export class OpenFeeds implements Feature<Operation> {
       hours,
       ...skippedField(before.skipped, skipped),
     };
-    if (isAdapted(revised)) await member.participant.membership.noteAdaptedFeeds();
-    await publishFeed(member.participant, selling, revised, content);
+    if (isAdapted(revised)) await member.openHome.membership.noteAdaptedFeeds();
+    await publishFeed(member.openHome, selling, revised, content);
     return revised;
   }
 }

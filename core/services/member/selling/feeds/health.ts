@@ -55,8 +55,8 @@ async function healthFacts(ports: FeedPorts, feed: Feed, nowMs: number): Promise
     source,
     ...demand,
     connection: await neededParts(ports.member, 'feed'),
-    isRestored: ports.member.participant.memory.loss !== null,
-    error: feed.task.blockingError ?? (await forkErrorOf(ports.member.participant.index.provider)),
+    isRestored: ports.member.openHome.memory.loss !== null,
+    error: feed.task.blockingError ?? (await forkErrorOf(ports.member.openHome.index.provider)),
     offerError: await offerErrorOf(ports, feed),
     hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),
     unsold: await unsoldReasons(feed),
@@ -73,7 +73,7 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
   // Also search the running jobs, because the listing reports only offers that have failed, and not those that wait for a service.
   for (const { entry, error } of member.agenda.views()) {
     if (entry.kind !== 'offer' || !isTransient(error)) continue;
-    const sale = await member.participant.documents.load(saleDocument(entry.id));
+    const sale = await member.openHome.documents.load(saleDocument(entry.id));
     if (sale?.listed?.listingId === stored.listingId) return viewOfError(error);
   }
   return null;

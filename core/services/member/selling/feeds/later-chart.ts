@@ -7,7 +7,7 @@ import { say, sentenceOf } from '../../../../base/sentence.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
 import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
 import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing } from '../listings/own-listings.ts';
 import { lostColumnError, publishFeed } from './listing.ts';
@@ -24,13 +24,13 @@ export function isChartable({ miss, columns: [rows] }: PeriodCheck): boolean {
 }
 
 /** Publishes the chart of `table`, unless the listing has one. Returns false if a later period should try again. */
-export async function addChart({ participant, host }: Member, selling: Selling, feed: StoredFeed, table: MadeTable): Promise<boolean> {
-  const listing = await currentListing(participant, feed.listingId);
+export async function addChart({ openHome, host }: MemberContext, selling: Selling, feed: StoredFeed, table: MadeTable): Promise<boolean> {
+  const listing = await currentListing(openHome, feed.listingId);
   if (listing.preview !== null || listing.ended) return true;
   if (lostColumnError(feed, listing) !== null) return false;
   try {
     const content = { ...listing, rows: table.rows, hours: listing.feed?.hours };
-    await publishFeed(participant, selling, { ...feed, name: listing.title }, content, table);
+    await publishFeed(openHome, selling, { ...feed, name: listing.title }, content, table);
   } catch (error) {
     if (!isAppError(error, 'LISTING_INVALID')) throw error;
     host.notify('notice', {

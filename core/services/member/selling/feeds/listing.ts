@@ -57,7 +57,7 @@ export function listedAdaptions({ columns }: Pick<StoredFeed, 'columns'>): Pick<
  * @throws AppError `LISTING_INVALID`
  */
 export async function publishFeed(
-  participant: LocalHome,
+  openHome: LocalHome,
   selling: Selling,
   feed: StoredFeed,
   content: ListingContent,
@@ -68,7 +68,7 @@ export async function publishFeed(
   const columns = listedColumns(feed);
 
   try {
-    const datasetId = example && (await addFeedDataset(participant, newDataset(participant, pseudonymIndex, title, salt), example));
+    const datasetId = example && (await addFeedDataset(openHome, newDataset(openHome, pseudonymIndex, title, salt), example));
     await selling.publish({
       salt,
       pseudonymIndex,
@@ -101,14 +101,14 @@ export async function publishFeed(
       preview: datasetId === null ? undefined : { datasetId, level: 'chart' },
     });
   } finally {
-    await removeExample(participant, feed);
+    await removeExample(openHome, feed);
   }
 }
 
 /** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
 export function lostColumnError({ columns, template }: StoredFeed, listing: Listing): AppError | null {
-  const lost = listing.columns.slice(1).find(({ title, unit }, place) => {
-    const own = columns[place];
+  const lost = listing.columns.slice(1).find(({ title, unit }, index) => {
+    const own = columns[index];
     if (own?.title !== title || own.unit !== unit) return true;
     if (listing.absent?.includes(title)) return false;
     // A column also counts as lost if the listing says that it is converted but the feed would not convert it, because its values would
@@ -126,8 +126,8 @@ export function lostColumnError({ columns, template }: StoredFeed, listing: List
 }
 
 /** Removes the temporary dataset from which the preview chart was made. That dataset is never recorded on the chain. */
-export async function removeExample(participant: LocalHome, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
-  const { documents, keysOf } = participant;
+export async function removeExample(openHome: LocalHome, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
+  const { documents, keysOf } = openHome;
   const datasetId = datasetIdOf(keysOf(pseudonymIndex).account.address, salt);
-  if (await hasDocument(documents, datasetDocument(datasetId))) await eraseDataset(participant, datasetId, { isUnused: true });
+  if (await hasDocument(documents, datasetDocument(datasetId))) await eraseDataset(openHome, datasetId, { isUnused: true });
 }

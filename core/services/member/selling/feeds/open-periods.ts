@@ -5,7 +5,7 @@
  */
 
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/readings/readings.ts';
-import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
+import { HEARTBEAT_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
 import { closingTime, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import { gapWaitEndMs, type StoredFeed, seriesOf } from './records.ts';
@@ -14,7 +14,7 @@ import { gapWaitEndMs, type StoredFeed, seriesOf } from './records.ts';
  * Some sources report only changes, so a value "holds" until the next change.
  * This long after a period's end, such a source has either confirmed its held values or lost them.
  */
-const CONFIRMED_MS = PROOF_GAP_MS_MAX + 30_000;
+const CONFIRMED_MS = HEARTBEAT_GAP_MS_MAX + 30_000;
 
 interface OpenPeriod {
   quietSinceMs: number;

@@ -60,9 +60,9 @@ const DIGITS_KEPT = 3;
 
 /** Returns a reason if one extreme value, such as a device's error code, forces a rounding that ruins the other values of its column. */
 function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
-  for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
+  for (const [index, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;
-    const { values: read = [], timesNs = [], held = [] } = readings[place] ?? {};
+    const { values: read = [], timesNs = [], held = [] } = readings[index] ?? {};
     const values = [...read, ...held.map(({ value }) => value)].map((value) => Math.abs(numberOfReading(value)));
     // Take the median of the distinct magnitudes as the typical value, because a broken sensor repeats its error code many times.
     const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();

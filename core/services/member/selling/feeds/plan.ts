@@ -7,7 +7,7 @@ import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { JournalReader, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
 import { SEGMENT_CELLS } from '../../../../dataset/table/constants.ts';
-import { decimalText, placeOfFact } from '../../../../dataset/table/facts.ts';
+import { decimalText, indexOfFact } from '../../../../dataset/table/facts.ts';
 import { greater, lesser, powerOfTen } from '../../../../dataset/table/integers.ts';
 import { intervalText } from '../../../../dataset/table/intervals.ts';
 import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
@@ -105,7 +105,7 @@ export async function planFeed(journal: JournalReader, choice: PlannedChoice, no
     conditions: promised.conditions,
     periods,
     // Suggest ranges only for measurements. A counter eventually exceeds every range, and a new code or state is what buyers want to see.
-    suggested: columns.flatMap(({ title }, place) => (roles[place] === 'measurement' ? suggestedRange(title, facts, place + 1) : [])),
+    suggested: columns.flatMap(({ title }, index) => (roles[index] === 'measurement' ? suggestedRange(title, facts, index + 1) : [])),
     suggestedPromise: suggestedPromise(promise, layout, facts),
     suggestedEvery: suggestedEvery(measured),
     suggestedTakes: rules.suggestedTakes,
@@ -187,12 +187,12 @@ function suggestedRange(title: string, periods: readonly (readonly KnownColumn[]
   if (columns.length === 0) return [];
   const decimals = Math.max(0, ...columns.map((column) => column.decimals));
   const all = (fact: string) =>
-    columns.map((column) => (column.facts[placeOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
+    columns.map((column) => (column.facts[indexOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
   const least = all('least').reduce((a, b) => lesser(a, b));
   const greatest = all('greatest').reduce((a, b) => greater(a, b));
   // Values that only rise come from a meter, even if it is named like a measurement. The periods are sorted newest first.
   const earlierHighs = all('greatest').slice(1);
-  const onlyRises = columns.length >= RISING_PERIODS && all('least').every((low, place) => low >= (earlierHighs[place] ?? low));
+  const onlyRises = columns.length >= RISING_PERIODS && all('least').every((low, index) => low >= (earlierHighs[index] ?? low));
   if (least === greatest || onlyRises) return [];
   return [{ title, ...roundRange(decimalText(least, decimals), decimalText(greatest, decimals)) }];
 }

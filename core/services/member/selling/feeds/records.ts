@@ -8,7 +8,7 @@ import { conversionSchema } from '../../../../dataset/readings/series-conversion
 import { takes } from '../../../../dataset/table/cut-choice.ts';
 import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
 import { localizedText } from '../../../../operations/shapes.ts';
-import { requirementWords } from '../../../../proofs/conditions/words.ts';
+import { requirementSchemaFor } from '../../../../proofs/conditions/words.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { cadenceSchema, DAY_SECONDS, periodRange } from '../../../../sharing/listings/periods.ts';
@@ -42,7 +42,7 @@ const feedSchema = z.strictObject({
   ),
   cadence: cadenceSchema,
   firstPeriod: z.int(),
-  conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
+  conditions: requirementSchemaFor((lengthMax) => z.string().max(lengthMax)),
   template: templateSchema.optional(),
   /** Set if the feed has only the template's shape, and promises no conditions. Such a feed is sealed. */
   unpromised: z.strictObject({ gapWaitSeconds: z.int() }).optional(),

@@ -39,8 +39,8 @@ export async function revisedConditions(
   const measured = await measureRates(journal, feed.columns, await journal.series());
   // Keep the promised sampling rate unless the owner changes the coverage, because the machine may be slow today.
   // Also keep it if no rate can be measured, as in a restored home without readings.
-  const rates = measured.map((rate, place) => {
-    const intervalMs = sampling?.intervalsMs[place] ?? null;
+  const rates = measured.map((rate, index) => {
+    const intervalMs = sampling?.intervalsMs[index] ?? null;
     const keepsRate = intervalMs !== null && (change.coverage === undefined || rate.intervalMs === null);
     return keepsRate ? { ...rate, intervalMs, reportsChanges: false } : rate;
   });
@@ -79,10 +79,10 @@ export async function revisedColumns(
   const all = template ? templatedColumns(template, chosen, known, earlier) : columnsOf(chosen, known, earlier);
   const added = all.slice(earlier.length);
   const roles = await observeRoles(journal, added);
-  const ruled = withRules(added, every, roles).columns.map((column, place): FeedColumn => {
-    const position = earlier.length + place;
+  const ruled = withRules(added, every, roles).columns.map((column, index): FeedColumn => {
+    const position = earlier.length + index;
     if (every !== null && position < before.columns.length - 1) return { ...column, take: before.feed?.takes?.[position] ?? every.take };
-    const isSuggested = column.take === 'mean' && added[place]?.take === undefined && roles[place] !== 'measurement';
+    const isSuggested = column.take === 'mean' && added[index]?.take === undefined && roles[index] !== 'measurement';
     return isSuggested ? { ...column, take: 'last' } : column;
   });
   return [...all.slice(0, earlier.length), ...ruled];

@@ -9,7 +9,7 @@ import type { WorkingHours } from '../../../../dataset/working-hours.ts';
 import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../../../sharing/listings/calendar.ts';
 import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../../../sharing/listings/periods.ts';
 
-const PERIODS_SECONDS = Array.from({ length: 1440 }, (_, place) => 60 * (place + 1)).filter(isPeriodLength);
+const PERIODS_SECONDS = Array.from({ length: 1440 }, (_, index) => 60 * (index + 1)).filter(isPeriodLength);
 /** One week in each season is tried, because periods follow UTC while shifts follow daylight saving time. */
 const WEEKS_TRIED = [0, 13, 26, 39];
 const WEEK_MS = 7 * DAY_MS;

@@ -13,7 +13,7 @@ import { readingOfStretch } from '../../../../sharing/seal/exposure.ts';
 import { lineageOfTable } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { describeDatasetById } from '../../data/datasets/views.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
 import { type FeedColumn, seriesOf } from './records.ts';
@@ -57,23 +57,23 @@ export function fitForMessage(table: MadeTable): MadeTable {
 }
 
 export async function addStretch(
-  member: Member,
+  member: MemberContext,
   { name, fromMs, toMs, datasetName, pseudonymIndex, columns: chosen, every }: RequestOf<'source.import'>,
   table: MadeTable,
   signal: AbortSignal,
 ): Promise<ResponseOf<'source.import'>> {
-  const { participant } = member;
+  const { openHome } = member;
   const days = new Set((await extentOf(readableTable(table))).period);
-  const work = newDataset(participant, pseudonymIndex, datasetName ?? `${name} (${[...days].join(' – ')})`);
+  const work = newDataset(openHome, pseudonymIndex, datasetName ?? `${name} (${[...days].join(' – ')})`);
   const { datasetId } = work;
-  const columns = table.columns.slice(1).map(({ title, unit, kind }, place): FeedColumn => {
-    const { series = title, take } = chosen?.[place] ?? {};
+  const columns = table.columns.slice(1).map(({ title, unit, kind }, index): FeedColumn => {
+    const { series = title, take } = chosen?.[index] ?? {};
     return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
   });
   const series = columns.map(({ title, series }): [string, string] => [title, series ?? title]);
   const reading = readingOfStretch({ source: name, series, fromMs, untilMs: toMs, everyMs: every?.ms ?? 0 });
-  await (await participant.tables).writeTable(datasetId, table, { signal });
-  await addDataset(participant, work, { ...lineageOfTable(datasetId, { columns: [...table.columns], original: null }), reading });
+  await (await openHome.tables).writeTable(datasetId, table, { signal });
+  await addDataset(openHome, work, { ...lineageOfTable(datasetId, { columns: [...table.columns], original: null }), reading });
   member.changed('datasets');
 
   const { warnings } = withRules(columns, every ?? null, rolesByName(columns));

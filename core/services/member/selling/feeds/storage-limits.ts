@@ -8,7 +8,7 @@ import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { sealedLength } from '../../../../sharing/seal/payload.ts';
 import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
 
@@ -50,7 +50,7 @@ export interface Nodes {
  * Asks each storage node for its limits. A node that fails counts as `unknown`, because a feed can be added offline.
  * The node checks each upload anyway.
  */
-export async function fetchLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
+export async function fetchLimits({ world, network, keysOf }: OpenHome, pseudonymIndex: number): Promise<Nodes> {
   const clients = world.storageNodes(network, network.proxies, keysOf(pseudonymIndex));
   const timeout = responseTimeout(TIMEOUT_MS);
   const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
@@ -74,7 +74,7 @@ export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSiz
 }
 
 function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
-  const full = limits.flatMap((each, place) => (typeof each !== 'string' && each.freeListings === 0 ? place + 1 : []));
+  const full = limits.flatMap((each, index) => (typeof each !== 'string' && each.freeListings === 0 ? index + 1 : []));
   if (full.length <= spare) return [];
   return [
     say`These storage nodes have no room for another listing of this pseudonym: ${full.join(', ')}. Buyers may not find the feed. Use another pseudonym, or tell the operator of the network.`,
@@ -96,7 +96,7 @@ function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[])
 }
 
 function requireRoomAtOutdated({ limits, spare }: Nodes, feed: FeedSize, others: readonly FeedSize[]): void {
-  const outdated = limits.flatMap((each, place) => (each === 'outdated' ? place + 1 : []));
+  const outdated = limits.flatMap((each, index) => (each === 'outdated' ? index + 1 : []));
   const taken = others.reduce((sum, other) => sum + periodsOf(other), 0);
   const total = taken + periodsOf(feed);
   if (outdated.length <= spare || total <= OUTDATED_PERIODS_MAX) return;

@@ -40,10 +40,10 @@ export function templatedColumns(
   for (const choice of chosen) {
     const title = (choice.title ?? choice.series ?? '').normalize('NFC').trim();
     const absentAt = columns.findIndex((column) => column.series === null && column.title === title);
-    const place = absentAt < 0 ? columns.length : absentAt;
-    const wanted = template.columns[place];
+    const position = absentAt < 0 ? columns.length : absentAt;
+    const wanted = template.columns[position];
     if (wanted?.title === title && wanted.optional && choice.series === null) {
-      columns[place] = absentColumn(template, wanted);
+      columns[position] = absentColumn(template, wanted);
       continue;
     }
 
@@ -53,9 +53,9 @@ export function templatedColumns(
         say`To change that, add a new feed.`,
       );
     const found = byName.get(choice.series ?? '');
-    const checked = columnsOf([choice], found ? [found] : known, columns.toSpliced(place, 1));
+    const checked = columnsOf([choice], found ? [found] : known, columns.toSpliced(position, 1));
     if (wanted?.title !== title) columns = [...columns, ...checked.slice(-1)];
-    else columns[place] = matchedColumn(template, wanted, found ?? { name: choice.series ?? '', kind: wanted.kind, unit: null }, choice);
+    else columns[position] = matchedColumn(template, wanted, found ?? { name: choice.series ?? '', kind: wanted.kind, unit: null }, choice);
   }
   if (seriesOf(columns).length === 0) throw invalidChoice(say`A feed needs a series for at least one column.`);
   return columns;
@@ -65,7 +65,7 @@ export function templatedColumns(
 export function withAbsentColumns(template: Template, columns: readonly FeedColumn[]): FeedColumn[] {
   const lacking = template.columns.slice(columns.length);
   const canGrow =
-    lacking.every(({ optional }) => optional) && columns.every(({ title }, place) => title === template.columns[place]?.title);
+    lacking.every(({ optional }) => optional) && columns.every(({ title }, position) => title === template.columns[position]?.title);
   return [...columns, ...(canGrow ? lacking.map((column) => absentColumn(template, column)) : [])];
 }
 
@@ -103,9 +103,9 @@ export function choiceOfColumn({ series, title, unit, take, converted }: FeedCol
  */
 export function templatedLayout({ columns, promise: { coverage } }: Template, layout: Layout): Layout {
   const lengthMs = shortestPeriodMs(layout);
-  const rates = layout.rates.map((rate, place): Rate => {
-    const { title = '', intervalMs } = columns[place] ?? {};
-    if (coverage === null || intervalMs === undefined || layout.columns[place]?.series === null) return rate;
+  const rates = layout.rates.map((rate, position): Rate => {
+    const { title = '', intervalMs } = columns[position] ?? {};
+    if (coverage === null || intervalMs === undefined || layout.columns[position]?.series === null) return rate;
     const values = expectedValues(lengthMs, cellInterval(rate, layout.cadence) ?? intervalMs);
     const needed = neededValues(coverage, lengthMs, intervalMs);
     if (values < needed)

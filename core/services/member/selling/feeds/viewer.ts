@@ -20,7 +20,7 @@ import { periodState, periodViews, retainedPeriods } from './views.ts';
 
 export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Promise<Viewer> {
   await feed.refresh();
-  const { folders } = member.participant;
+  const { folders } = member.openHome;
   const { cadence, columns, source, state, listingId } = feed.stored;
   // The source of an ended feed may be gone.
   const journal = state === 'ended' ? null : await sources.journalOf(source);
@@ -61,7 +61,7 @@ function openChunks(reading: JournalReading, period: number, { from, to }: Range
 export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, timeoutMs: number): Promise<ResponseOf<'viewer.periods'>> {
   await feed.refresh();
   const { stored, closed, promised } = feed;
-  const nowMs = ports.member.participant.clock.nowMs();
+  const nowMs = ports.member.openHome.clock.nowMs();
   const sold = await ports.selling.salesOf(stored.listingId);
   const key = verdictKey(promised);
   const within = retainedPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
@@ -112,6 +112,6 @@ export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Pr
 
 async function offersOf({ member }: FeedPorts, feed: Feed, period: number): Promise<string[]> {
   const datasetId = (await feed.closed.get(period))?.datasetId;
-  const offerIds = datasetId ? await whileOnline(() => member.participant.trade.offerIds({ datasetId }), []) : [];
+  const offerIds = datasetId ? await whileOnline(() => member.openHome.trade.offerIds({ datasetId }), []) : [];
   return offerIds.map(String);
 }

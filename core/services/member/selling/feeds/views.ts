@@ -39,7 +39,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
   const subscribers = await ports.selling.buyersOf(listingId);
   const lost = state === 'ended' ? null : lostColumnError(feed.stored, own.listing);
   const promise = promiseOf(own.listing);
-  const shifts = shiftAdvice(own.listing.feed?.hours, cadence, promise, ports.member.participant.clock.nowMs());
+  const shifts = shiftAdvice(own.listing.feed?.hours, cadence, promise, ports.member.openHome.clock.nowMs());
 
   return {
     name,
@@ -86,7 +86,7 @@ export async function periodViews(
   await feed.refresh();
   const { stored, closed, promised } = feed;
   const { cadence } = stored;
-  const nowMs = member.participant.clock.nowMs();
+  const nowMs = member.openHome.clock.nowMs();
   const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
   const all = retainedPeriods(feed, nowMs).filter((period) => only === undefined || period === only);
   const { offset = 0, limit = all.length } = page;
@@ -124,7 +124,7 @@ export function retainedPeriods({ stored, closed, open }: Feed, nowMs: number): 
   const current = periodAt(cadence, nowMs);
   const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
   const oldest = Math.max(firstPeriod, goneBefore, newest - maxPeriods(stored));
-  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
+  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, index) => newest - index);
   const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
   return [...recent, ...new Set(older.sort((left, right) => right - left))];
 }

@@ -11,13 +11,13 @@ import { createQueue } from '../../../../base/task-queue.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { type Order, orderIn } from '../../../../sharing/listings/order.ts';
-import type { Asking } from '../../../../sharing/listings/owner-rules.ts';
+import type { ListingRequest } from '../../../../sharing/listings/owner-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { recordDeliveries } from './delivered.ts';
 
-export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
+export type BookedRequest = ListingRequest & Pick<IndexedRequest, 'market' | 'blockNumber'>;
 
 /**
  * The items of a listing that a buyer has bought. For a feed, an item is the number of a period (one time slice).
@@ -46,7 +46,7 @@ export interface BuyerAccount {
   /** Oldest first. Requests that have lapsed are dropped from the front. */
   requests: BookedRequest[];
   /** All requests of each subscription for each version, also those that have lapsed. The key is {@link historyKey}. */
-  readonly history: Map<string, Map<Hex, Asking>>;
+  readonly history: Map<string, Map<Hex, ListingRequest>>;
   readonly bought: ItemSet;
   readonly paidFor: ItemSet;
   paid: number;
@@ -100,7 +100,7 @@ export const historyKey = ({ version, subscription }: Order): string => `${versi
 export const shareAccount = (listingId: Hex, shareId: Hex): string => `${listingId} ${shareId}`;
 
 export class Book {
-  readonly #participant: ReadingHome;
+  readonly #openHome: ReadingHome;
   readonly #requests = new Set<Hex>();
   readonly #offers = new Set<bigint>();
   readonly #recording = createQueue();
@@ -108,11 +108,11 @@ export class Book {
   readonly close: () => void;
 
   /** `onChange` is called whenever the index of the chain has changed. `isRelevant` says whether the change may concern a listing. */
-  constructor(participant: ReadingHome, onChange: (isRelevant: boolean) => void) {
-    this.#participant = participant;
-    this.close = participant.index.onChange(({ everything, requests, offers, accounts }) => {
+  constructor(openHome: ReadingHome, onChange: (isRelevant: boolean) => void) {
+    this.#openHome = openHome;
+    this.close = openHome.index.onChange(({ everything, requests, offers, accounts }) => {
       if (everything) this.#cached = undefined;
-      const isOwn = participant.pseudonyms.some(({ address }) => accounts.has(address));
+      const isOwn = openHome.pseudonyms.some(({ address }) => accounts.has(address));
       if (this.#cached !== undefined) {
         for (const requestId of requests) this.#requests.add(requestId);
         if (isOwn) for (const offerId of offers) this.#offers.add(offerId);
@@ -132,15 +132,15 @@ export class Book {
       const sold = new Map(unrecorded);
       unrecorded.clear();
       // If this write fails, the next start of the program finds these sales on the chain again.
-      await this.#recording(() => ifWritable(() => recordDeliveries(this.#participant, listingId, sold)));
+      await this.#recording(() => ifWritable(() => recordDeliveries(this.#openHome, listingId, sold)));
     }
     return book;
   }
 
   #readIndex(listingIds: readonly Hex[]): Promise<BookState> {
-    const owners = this.#participant.pseudonyms.map(({ address }) => address);
+    const owners = this.#openHome.pseudonyms.map(({ address }) => address);
     const of = [...owners, ...listingIds].join();
-    return this.#participant.index.read((tables, { seconds }) => {
+    return this.#openHome.index.read((tables, { seconds }) => {
       const known = this.#cached?.of === of ? this.#cached.book : undefined;
       const book = known ?? emptyBook(listingIds);
       // Drop the cache during the update, so the next call rebuilds the book if the code below fails.

@@ -30,12 +30,12 @@ export interface Buyer {
 
 const hashes = new WeakMap<Listing, bigint>();
 
-export async function listBuyers(participant: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {
-  const { listing: newest, secret } = knownListing(participant, stored);
+export async function listBuyers(openHome: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {
+  const { listing: newest, secret } = knownListing(openHome, stored);
   const accounts = [...(book.listings.get(newest.listingId)?.accounts ?? [])];
   if (accounts.length === 0) return [];
 
-  const epoch = newest.partnersOnly ? await loadEpoch(participant) : null;
+  const epoch = newest.partnersOnly ? await loadEpoch(openHome) : null;
   const poseidon = await loadPoseidon();
   const versions = stored.versions.map(({ listing }) => listing);
   const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
@@ -43,7 +43,7 @@ export async function listBuyers(participant: LocalHome, stored: StoredListing, 
   const firstAsked = new Map<object, number>();
   const followsRules = (request: BookedRequest, { history }: BuyerAccount) => {
     const listing = versionOf(request);
-    if (listing === undefined || isEarlierMarket(participant.network, request.market)) return false;
+    if (listing === undefined || isEarlierMarket(openHome.network, request.market)) return false;
     if (!hashes.has(listing)) hashes.set(listing, requirementHash(encodeSlots(listing.conditions), poseidon));
     const promised = {
       price: BigInt(listing.price),
@@ -65,7 +65,7 @@ export async function listBuyers(participant: LocalHome, stored: StoredListing, 
     const requests = newest.feed === null ? account.requests.filter(isWaiting) : account.requests;
     const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => followsRules(one, account));
     const latest = request ?? account.requests.at(-1);
-    const claimed = latest && validClaim(participant, stored, latest);
+    const claimed = latest && validClaim(openHome, stored, latest);
     const state = newest.partnersOnly ? partnerState(claimed, newest, epoch) : buyerState(stored.buyers[buyer], newest);
     return { buyer, account, state, claimed, asks: request && { request, listing: versionOf(request) as Listing } };
   });

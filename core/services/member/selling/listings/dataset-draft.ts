@@ -14,7 +14,7 @@ import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
 import { isMet, tryColumns } from '../../../../proofs/conditions/trial.ts';
 import { TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import { meetsConditions, suggestedConditions } from '../../../../sharing/listings/suggestion.ts';
-import { type Listing as Entry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
+import { type Listing as Entry, serializeListing } from '../../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../../sharing/trade/rules.ts';
 import { outlierNotes, statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
 import { requireDataset, requireUnsealed } from '../../data/datasets/datasets.ts';
@@ -27,69 +27,69 @@ import { catalogueSources } from '../../home/storage-nodes.ts';
 import { describeDataset, proposedListing } from '../../market/catalogue/entries.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { nodesKnowing } from '../../market/rule-support.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { originalOf } from '../offers/contents.ts';
 import { readKnownColumns } from '../offers/requested-part.ts';
 import { requireAgreementFor } from '../shares/exposure.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 
-async function knownColumns(participant: LocalHome, datasetId: Hex) {
-  await requireVersion2Dataset(participant, datasetId);
-  return readKnownColumns(participant, await requireDataset(participant, datasetId));
+async function knownColumns(openHome: LocalHome, datasetId: Hex) {
+  await requireVersion2Dataset(openHome, datasetId);
+  return readKnownColumns(openHome, await requireDataset(openHome, datasetId));
 }
 
 const notPublished = (code: ErrorCode, what: Sentence, remedy: Sentence) =>
   new AppError(code, { what, consequence: 'Nothing was published.', remedy });
 
-export async function suggestListing(participant: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
-  const columns = await knownColumns(participant, datasetId);
+export async function suggestListing(openHome: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
+  const columns = await knownColumns(openHome, datasetId);
   const conditions = suggestedConditions(columns);
-  const source = await requireDataset(participant, datasetId);
-  const entry: Entry = JSON.parse(wordsOfListing(await describeDataset(participant, source)));
-  const listed = await runningListing(participant, datasetId);
+  const source = await requireDataset(openHome, datasetId);
+  const entry: Entry = JSON.parse(serializeListing(await describeDataset(openHome, source)));
+  const listed = await runningListing(openHome, datasetId);
   const sellsFile = listed !== undefined && newestListing(listed).datasetId === datasetId;
-  const outliers = statedOutliers((await lineageOf(participant, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
+  const outliers = statedOutliers((await lineageOf(openHome, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
   return {
     conditions,
     proofs: Math.ceil(entry.rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length,
-    original: await originalOf(participant, await planPart(participant, source, {}, sellsFile)),
+    original: await originalOf(openHome, await planPart(openHome, source, {}, sellsFile)),
     entry: { ...entry, terms: termsView(entry.terms) },
     outliers: outlierNotes(outliers, (position) => entry.columns[position]?.title),
   };
 }
 
 /** Returns the active listing that sells a dataset, if any. Listings that only serve shares with invited partners are ignored. */
-export async function runningListing(participant: LocalHome, datasetId: Hex): Promise<StoredListing | undefined> {
-  return (await listingsOf(participant, datasetId)).find((stored) => !newestListing(stored).ended && !newestListing(stored).partnersOnly);
+export async function runningListing(openHome: LocalHome, datasetId: Hex): Promise<StoredListing | undefined> {
+  return (await listingsOf(openHome, datasetId)).find((stored) => !newestListing(stored).ended && !newestListing(stored).partnersOnly);
 }
 
 /**
  * Returns the dataset that buyers get. A dataset's ciphertext holds its original file, so a sale without the file needs a copy.
  * @throws AppError `LISTING_INVALID` if a running listing would have to sell another dataset
  */
-async function soldDataset(participant: LocalHome, request: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
-  const source = await requireDataset(participant, request.datasetId as Hex);
-  const running = await runningListing(participant, source.datasetId);
+async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
+  const source = await requireDataset(openHome, request.datasetId as Hex);
+  const running = await runningListing(openHome, source.datasetId);
   const listedId = running && (newestListing(running).datasetId as Hex);
   if (request.original === undefined) return listedId ?? source.datasetId;
-  const planned = await planPart(participant, source, {}, request.original);
+  const planned = await planPart(openHome, source, {}, request.original);
   if (listedId !== undefined && planned.isWhole !== (listedId === source.datasetId))
     throw invalidListing(
       say`The original file cannot be added to a running listing, or removed from it.`,
       say`End the sale, and set a price again.`,
     );
   if (listedId !== undefined || planned.isWhole) return listedId ?? source.datasetId;
-  return (await makePart(participant, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
+  return (await makePart(openHome, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
 /** Returns a listing's conditions, and the positions of their columns. Works offline. @throws AppError `LISTING_NOT_MET` */
-export async function checkedConditions(participant: Member['participant'], request: RequestOf<'listing.add'>) {
+export async function checkedConditions(openHome: MemberContext['openHome'], request: RequestOf<'listing.add'>) {
   const sourceId = request.datasetId as Hex;
-  const columns = await knownColumns(participant, sourceId);
+  const columns = await knownColumns(openHome, sourceId);
   const conditions = request.conditions ?? suggestedConditions(columns);
   const positions = columnsAsked(conditions, columns) as number[];
-  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(sourceId, conditions, positions))) {
+  if (!meetsConditions(conditions, columns) || (await (await openHome.tables).hasTextOfSameNumber(sourceId, conditions, positions))) {
     const missed = tryColumns(conditions, columns, positions).find((tried) => !isMet([tried], true));
     const what = missed
       ? say`The dataset does not meet the conditions that the listing would promise for "${missed.slot.asks}".`
@@ -97,7 +97,7 @@ export async function checkedConditions(participant: Member['participant'], requ
     throw notPublished('LISTING_NOT_MET', what, say`Correct the conditions, or use the suggested ones.`);
   }
   // Refuse conditions with which no buyer could publish a request.
-  const problem = await requirementProblem(participant, conditions);
+  const problem = await requirementProblem(openHome, conditions);
   if (problem !== null) throw problem;
   return { conditions, positions };
 }
@@ -107,42 +107,42 @@ export async function checkedConditions(participant: Member['participant'], requ
  * @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE`
  */
 export async function draftOfDataset(
-  member: Member,
+  member: MemberContext,
   request: RequestOf<'listing.add'>,
   caller: Caller,
   { partnersOnly = false } = {},
 ): Promise<ListingDraft> {
-  const { participant, agenda, changed } = member;
+  const { openHome, agenda, changed } = member;
   const sourceId = request.datasetId as Hex;
-  const { conditions, positions } = await checkedConditions(participant, request);
+  const { conditions, positions } = await checkedConditions(openHome, request);
 
-  const { pseudonymIndex, name, sealed } = await requireDataset(participant, sourceId);
-  const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
-  if (knowing.length + silent.length < catalogueSources(participant, pseudonymIndex).quorum) {
+  const { pseudonymIndex, name, sealed } = await requireDataset(openHome, sourceId);
+  const { knowing, silent, outdated } = await nodesKnowing(openHome, [LISTING_RULE]);
+  if (knowing.length + silent.length < catalogueSources(openHome, pseudonymIndex).quorum) {
     const what = say`These storage nodes need an update before they can keep listings: ${outdated.join(', ')}.`;
     throw notPublished('LISTING_NEEDS_UPDATE', what, say`Ask the operator of the network to update the storage nodes.`);
   }
 
-  const datasetId = partnersOnly ? sourceId : await soldDataset(participant, request, caller);
+  const datasetId = partnersOnly ? sourceId : await soldDataset(openHome, request, caller);
   if (datasetId !== sourceId) changed('datasets');
-  const sold = await requireDataset(participant, datasetId);
+  const sold = await requireDataset(openHome, datasetId);
   if (!partnersOnly) requireUnsealed(sold);
   const seal = partnersOnly ? sealed : undefined;
   const { price, admits, preview: level, acceptUnsealed } = request;
-  const running = level && (await runningListing(participant, datasetId));
+  const running = level && (await runningListing(openHome, datasetId));
   await requireAgreementFor(member, acceptUnsealed, sold, level !== (running && newestListing(running).preview?.level));
   const upload = { kind: 'dataset', id: datasetId } as const;
   if (sold.state !== 'ready') await agenda.attend(upload, { ...caller, acceptUnsealed });
   // In the app, the upload job waits during an outage instead of throwing.
   // We throw its error here, because a listing needs a recorded dataset.
   const outage = agenda.view(upload)?.error;
-  if (outage && (await requireDataset(participant, datasetId)).state !== 'ready') throw outage;
+  if (outage && (await requireDataset(openHome, datasetId)).state !== 'ready') throw outage;
   caller.signal.throwIfAborted();
 
   // Serialise and parse the catalogue entry, which drops the columns that do not fit into it.
-  const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
-  const earlier = partnersOnly ? undefined : await runningListing(participant, datasetId);
-  const { outliers } = await lineageOf(participant, datasetId);
+  const entry: Entry = JSON.parse(serializeListing(await proposedListing(openHome, datasetId)));
+  const earlier = partnersOnly ? undefined : await runningListing(openHome, datasetId);
+  const { outliers } = await lineageOf(openHome, datasetId);
   return {
     ...entry,
     pseudonymIndex,
@@ -157,7 +157,7 @@ export async function draftOfDataset(
     // After a restore from the recovery phrase, only the listing knows the outliers.
     outliers: statedOutliers(outliers, positions) ?? (earlier && newestListing(earlier).outliers),
     everyReading: !request.checkOnDelivery,
-    salt: seal?.listingSalt ?? (earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier)),
+    salt: seal?.listingSalt ?? (earlier === undefined ? toHex(openHome.random.bytes(32)) : saltOf(earlier)),
     sourceId: datasetId === sourceId ? undefined : sourceId,
     title: visibleText(request.title ?? name.slice(0, TITLE_LENGTH_MAX).toWellFormed()),
     description: visibleText(request.description ?? '').trim(),

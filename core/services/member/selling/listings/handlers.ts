@@ -16,7 +16,7 @@ import { catalogueSearch } from '../../market/catalogue/search.ts';
 import { thumbnailOf } from '../../market/catalogue/thumbnails.ts';
 import { describePreview } from '../../market/previews/views.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { draftOfDataset, suggestListing } from './dataset-draft.ts';
 import { subscriberDemands } from './demands.ts';
 import { depositLimit, saveDepositLimit } from './deposits.ts';
@@ -34,8 +34,8 @@ interface Seller {
   wake(): void;
 }
 
-export function listingHandlers(member: Member, seller: Seller): Handlers<'listing.'> {
-  const { participant } = member;
+export function listingHandlers(member: MemberContext, seller: Seller): Handlers<'listing.'> {
+  const { openHome } = member;
   const ownView = async (own: OwnListing): Promise<OwnListingView> => {
     const buyers = await seller.buyersOf(own.listing.listingId);
     const earned = String(buyers.reduce((sum, buyer) => sum + BigInt(buyer.earned), 0n));
@@ -49,30 +49,30 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
     const failure = seller.unsent(listingId);
     if (isCommand && failure !== undefined) throw failure;
   };
-  const deposits = async () => ({ limit: String(await depositLimit(participant)), locked: String(await seller.locked()) });
+  const deposits = async () => ({ limit: String(await depositLimit(openHome)), locked: String(await seller.locked()) });
 
   return {
     'listing.search': catalogueSearch(member),
-    'listing.get': async ({ listing }) => listingEntryView(await readListing(participant, listing)),
+    'listing.get': async ({ listing }) => listingEntryView(await readListing(openHome, listing)),
     'listing.preview': async ({ listing }) => {
-      const preview = await readListingPreview(participant, await readListing(participant, listing));
+      const preview = await readListingPreview(openHome, await readListing(openHome, listing));
       return preview && describePreview(preview);
     },
-    'listing.thumbnail': (request) => thumbnailOf(participant, request),
+    'listing.thumbnail': (request) => thumbnailOf(openHome, request),
     'listing.trackRecord': async (request) => {
-      const known = await readListing(participant, request.listing);
+      const known = await readListing(openHome, request.listing);
       const { listingId, feed } = known.listing;
-      const calendar = await readCalendar(participant, known);
-      const nowMs = participant.clock.nowMs();
+      const calendar = await readCalendar(openHome, known);
+      const nowMs = openHome.clock.nowMs();
       if (feed === null) return null;
-      return participant.index.read((tables) => {
+      return openHome.index.read((tables) => {
         const sales = [...tables.endedSales(known.owner)];
         return trackRecord(listingId, feed, sales, nowMs, calendar, subscriberDemands(tables, listingId, known.owner, sales));
       });
     },
-    'listing.suggest': ({ datasetId }) => suggestListing(participant, datasetId as Hex),
+    'listing.suggest': ({ datasetId }) => suggestListing(openHome, datasetId as Hex),
     'listing.add': async (request, caller) => {
-      requireUpgraded(participant);
+      requireUpgraded(openHome);
       await renewFirst(member, caller.signal);
       const own = await seller.publish(await draftOfDataset(member, request, caller));
       requireSent(own.listing.listingId, caller.isCommand);
@@ -84,7 +84,7 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
       return {};
     },
     'listing.mine': async ({ search, datasetId, ...page }) => {
-      const found = (await (datasetId === undefined ? storedListings(participant) : listingsOf(participant, datasetId as Hex)))
+      const found = (await (datasetId === undefined ? storedListings(openHome) : listingsOf(openHome, datasetId as Hex)))
         .map(newestListing)
         .filter((listing) => !listing.ended && !listing.partnersOnly && listing.datasetId !== null)
         .filter((listing) => matches(search, ...listingTexts(listing), listing.description))
@@ -98,7 +98,7 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
     },
     'listing.deposits': deposits,
     'listing.limitDeposits': async ({ limit }) => {
-      await saveDepositLimit(participant, limit);
+      await saveDepositLimit(openHome, limit);
       member.changed('listings', 'feeds');
       seller.wake();
       return deposits();

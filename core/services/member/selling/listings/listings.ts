@@ -17,7 +17,7 @@ import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../../scheduler/task.ts';
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { Feature, OnFault } from '../../work/feature.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member.ts';
 import { Book, type BookState } from './book.ts';
 import { latestSeconds, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
@@ -42,13 +42,13 @@ import type { Stock } from './stock.ts';
 
 const COINS_RECHECK_MS = 10_000;
 
-export function openSelling(member: Member, onFault: OnFault): Selling {
+export function openSelling(member: MemberContext, onFault: OnFault): Selling {
   return new Selling(member, onFault);
 }
 
 export class Selling implements Feature<'listing.'> {
   readonly handlers: Feature<'listing.'>['handlers'];
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #onFault: OnFault;
   readonly #book: Book;
   readonly #responder: Responder;
@@ -61,7 +61,7 @@ export class Selling implements Feature<'listing.'> {
   readonly #notified = new Set<string>();
   #findings: ReadonlyMap<Hex, Findings> = new Map();
 
-  constructor(member: Member, onFault: OnFault) {
+  constructor(member: MemberContext, onFault: OnFault) {
     this.#member = member;
     this.#onFault = onFault;
     this.#offerTask = member.scheduler.add({ name: 'offers for listings', run: () => this.#round() });
@@ -71,7 +71,7 @@ export class Selling implements Feature<'listing.'> {
       run: () => this.#sendAll().finally(() => this.#offerTask.resume()),
       topics: ['listings', 'shares', 'feeds'],
     });
-    this.#book = new Book(member.participant, (isRelevant) => (isRelevant ? this.wake() : undefined));
+    this.#book = new Book(member.openHome, (isRelevant) => (isRelevant ? this.wake() : undefined));
     this.#responder = new Responder(member, this.#book, () => this.wake());
     this.handlers = listingHandlers(member, this);
   }
@@ -92,20 +92,20 @@ export class Selling implements Feature<'listing.'> {
    * @throws AppError `LISTING_INVALID`
    */
   async publish(draft: ListingDraft): Promise<OwnListing> {
-    return this.#announce(await storeDraft(this.#member.participant, draft));
+    return this.#announce(await storeDraft(this.#member.openHome, draft));
   }
 
   /** Ends a listing permanently. The background task then withdraws its open offers. @throws AppError `LISTING_UNKNOWN` */
   async end(listingId: Hex): Promise<OwnListing> {
-    return this.#announce(await storeEnd(this.#member.participant, listingId));
+    return this.#announce(await storeEnd(this.#member.openHome, listingId));
   }
 
   /** Ends a share, and takes its open offers back. The running program retries what fails here. */
   async endShare(listingId: Hex, shareId: Hex): Promise<void> {
-    const { participant, changed } = this.#member;
-    const stored = await storeShareEnd(participant, listingId, shareId);
+    const { openHome, changed } = this.#member;
+    const stored = await storeShareEnd(openHome, listingId, shareId);
     const takeBack = async () => {
-      this.#findings = await this.#responder.round(await storedListings(participant), () => false);
+      this.#findings = await this.#responder.round(await storedListings(openHome), () => false);
     };
     await Promise.all([this.#announce(stored), whileOnline(() => this.betweenRounds(takeBack), undefined)]);
     changed('shares', 'feeds');
@@ -113,18 +113,18 @@ export class Selling implements Feature<'listing.'> {
 
   /** Publishes which partners of a listing are confirmed. The running program retries what fails here. */
   async announcePartners(listingId: Hex): Promise<void> {
-    await this.#announce(await storePartners(this.#member.participant, listingId));
+    await this.#announce(await storePartners(this.#member.openHome, listingId));
   }
 
   /** Stores and publishes the owner's approval or refusal of a buyer. @throws AppError `LISTING_UNKNOWN` */
   async approve(listingId: Hex, buyer: Hex, approved: boolean): Promise<void> {
     const present = approved ? [] : (await this.buyersOf(listingId)).map((view) => view.buyer);
-    await this.#announce(await storeApproval(this.#member.participant, listingId, buyer, approved, present));
+    await this.#announce(await storeApproval(this.#member.openHome, listingId, buyer, approved, present));
     this.#member.changed('feeds');
   }
 
   async own(listingId: Hex): Promise<OwnListing | undefined> {
-    const stored = await loadListing(this.#member.participant, listingId);
+    const stored = await loadListing(this.#member.openHome, listingId);
     return stored && this.#ownListing(stored);
   }
 
@@ -150,15 +150,15 @@ export class Selling implements Feature<'listing.'> {
 
   /** Lists the buyers who have a valid request, have bought, or were approved or refused. Is empty while the chain was never read. */
   async buyersOf(listingId: Hex): Promise<ListingBuyerView[]> {
-    const { participant } = this.#member;
-    const stored = await loadListing(participant, listingId);
+    const { openHome } = this.#member;
+    const stored = await loadListing(openHome, listingId);
     const book = await this.readBook();
     if (stored === undefined || book === undefined) return [];
-    const now = latestSeconds(participant);
+    const now = latestSeconds(openHome);
     const open = [...book.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold);
     const newest = newestListing(stored);
 
-    return (await listBuyers(participant, stored, book, now))
+    return (await listBuyers(openHome, stored, book, now))
       .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in stored.buyers)
       .map(({ buyer, state, asks, account: { requests, paid, earned } }) => ({
         buyer,
@@ -185,25 +185,25 @@ export class Selling implements Feature<'listing.'> {
 
   /** Returns the order book (see book.ts). Returns undefined if the owner has no listings, or if the chain has never been read. */
   async readBook(): Promise<BookState | undefined> {
-    const { participant } = this.#member;
-    const ids = (await storedListings(participant)).map((stored) => newestListing(stored).listingId);
+    const { openHome } = this.#member;
+    const ids = (await storedListings(openHome)).map((stored) => newestListing(stored).listingId);
     if (ids.length === 0) return undefined;
-    return whileOnline(() => participant.index.reading(() => this.#book.read(ids), { orOld: true }), undefined);
+    return whileOnline(() => openHome.index.reading(() => this.#book.read(ids), { orOld: true }), undefined);
   }
 
   async #ownListing(stored: StoredListing): Promise<OwnListing> {
-    const { participant } = this.#member;
-    const known = knownListing(participant, stored);
+    const { openHome } = this.#member;
+    const known = knownListing(openHome, stored);
     const { listingId, price, ended } = known.listing;
-    const isTooDear = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(participant));
-    const unsent = isSent(participant, stored) ? undefined : this.#unsent.get(listingId);
+    const isTooDear = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(openHome));
+    const unsent = isSent(openHome, stored) ? undefined : this.#unsent.get(listingId);
     const blockingError = unsent ?? (isTooDear ? depositLimitError() : this.#findings.get(listingId)?.error);
     return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle: blockingError ? viewOfError(blockingError) : null };
   }
 
   async #announce(stored: StoredListing): Promise<OwnListing> {
     const { listingId } = newestListing(stored);
-    const sent = isSent(this.#member.participant, stored) ? stored : await this.#send(listingId);
+    const sent = isSent(this.#member.openHome, stored) ? stored : await this.#send(listingId);
     if (sent === undefined) this.#sendTask.wake(RECHECK_MS);
     this.#member.changed('listings', 'shares', 'catalogue');
     this.wake();
@@ -212,13 +212,13 @@ export class Selling implements Feature<'listing.'> {
 
   async #send(listingId: Hex): Promise<StoredListing | undefined> {
     try {
-      const { participant } = this.#member;
-      let stored = await sendListing(participant, listingId);
+      const { openHome } = this.#member;
+      let stored = await sendListing(openHome, listingId);
       // After an update, a restore or a crash, the listing may not name the partners that are confirmed in this home.
       // In that case, send a corrected version.
-      if (newestListing(stored).partnersOnly && !isSent(participant, await storePartners(participant, listingId)))
-        stored = await sendListing(participant, listingId);
-      await noteInHome(participant, newestListing(stored));
+      if (newestListing(stored).partnersOnly && !isSent(openHome, await storePartners(openHome, listingId)))
+        stored = await sendListing(openHome, listingId);
+      await noteInHome(openHome, newestListing(stored));
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;
@@ -230,11 +230,11 @@ export class Selling implements Feature<'listing.'> {
   }
 
   async #sendAll(): Promise<NextRun> {
-    const { participant, closing, changed } = this.#member;
+    const { openHome, closing, changed } = this.#member;
     let failure: AppError | undefined;
-    for (const stored of await storedListings(participant)) {
+    for (const stored of await storedListings(openHome)) {
       const { listingId, ended } = newestListing(stored);
-      if (closing.aborted || (isSent(participant, stored) && (ended || this.#compared.has(listingId)))) continue;
+      if (closing.aborted || (isSent(openHome, stored) && (ended || this.#compared.has(listingId)))) continue;
       if ((await this.#send(listingId)) === undefined) {
         failure ??= this.#unsent.get(listingId);
         continue;
@@ -247,8 +247,8 @@ export class Selling implements Feature<'listing.'> {
   }
 
   async #round(): Promise<NextRun> {
-    const { participant, changed, host } = this.#member;
-    const listings = await storedListings(participant);
+    const { openHome, changed, host } = this.#member;
+    const listings = await storedListings(openHome);
     if (listings.length === 0) return 'recheck';
     const before = this.#findings;
     // A share gets offers only after its listing was compared with the storage nodes (rule S7).

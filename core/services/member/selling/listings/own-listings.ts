@@ -35,9 +35,9 @@ import { fitsInOrders } from '../../../../sharing/listings/order.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
 import { type Audience, audienceOf } from '../../../../sharing/seal/audience.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { leaveTerms } from '../../data/terms-of-use.ts';
+import { uploadTerms } from '../../data/terms-of-use.ts';
 import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
@@ -88,8 +88,8 @@ const sentLater = say`The change is stored here. Vouchsafe sends it again while 
 const mutexOf = createKeyedQueue<LocalHome>();
 
 /** Returns the listings of a dataset, and those of its copy without the original file. */
-export async function listingsOf(participant: LocalHome, datasetId: Hex): Promise<StoredListing[]> {
-  return (await storedListings(participant)).filter((stored) => [newestListing(stored).datasetId, stored.sourceId].includes(datasetId));
+export async function listingsOf(openHome: LocalHome, datasetId: Hex): Promise<StoredListing[]> {
+  return (await storedListings(openHome)).filter((stored) => [newestListing(stored).datasetId, stored.sourceId].includes(datasetId));
 }
 
 export function loadListing({ documents }: LocalHome, listingId: Hex): Promise<StoredListing | undefined> {
@@ -97,8 +97,8 @@ export function loadListing({ documents }: LocalHome, listingId: Hex): Promise<S
 }
 
 /** @throws AppError `LISTING_UNKNOWN` */
-export async function requireListing(participant: LocalHome, listingId: Hex): Promise<StoredListing> {
-  const stored = await loadListing(participant, listingId);
+export async function requireListing(openHome: LocalHome, listingId: Hex): Promise<StoredListing> {
+  const stored = await loadListing(openHome, listingId);
   if (stored === undefined) throw unknownListing();
   return stored;
 }
@@ -121,44 +121,44 @@ async function save({ documents }: LocalHome, stored: StoredListing): Promise<St
 }
 
 /** Makes the program send all versions again, as it does to the nodes of a new market. */
-export async function markListingsUnsent(participant: LocalHome): Promise<void> {
-  for (const stored of await storedListings(participant))
-    if (stored.sent !== null) await save(participant, { ...stored, sent: { ...stored.sent, market: noContract } });
+export async function markListingsUnsent(openHome: LocalHome): Promise<void> {
+  for (const stored of await storedListings(openHome))
+    if (stored.sent !== null) await save(openHome, { ...stored, sent: { ...stored.sent, market: noContract } });
 }
 
 /** Changes a stored listing. @throws AppError `LISTING_UNKNOWN` */
-function change(participant: LocalHome, listingId: Hex, next: (stored: StoredListing) => Promise<StoredListing>): Promise<StoredListing> {
-  return mutexOf(participant, async () => {
-    const stored = await requireListing(participant, listingId);
+function change(openHome: LocalHome, listingId: Hex, next: (stored: StoredListing) => Promise<StoredListing>): Promise<StoredListing> {
+  return mutexOf(openHome, async () => {
+    const stored = await requireListing(openHome, listingId);
     const changed = await next(stored);
-    return changed === stored ? stored : save(participant, changed);
+    return changed === stored ? stored : save(openHome, changed);
   });
 }
 
 /** Stores a new listing or version, unless the draft equals the newest version. @throws AppError `LISTING_INVALID` */
-export function storeDraft(participant: Participant, draft: ListingDraft): Promise<StoredListing> {
+export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<StoredListing> {
   const { salt, pseudonymIndex, preview, sourceId, needsApproval: _, ...chosen } = draft;
-  const listingId = listingIdOf(participant.keysOf(pseudonymIndex).account.address, salt);
-  return mutexOf(participant, async () => {
-    const loaded = (await loadListing(participant, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
+  const listingId = listingIdOf(openHome.keysOf(pseudonymIndex).account.address, salt);
+  return mutexOf(openHome, async () => {
+    const loaded = (await loadListing(openHome, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
     const stored = { ...loaded, ...(sourceId && { sourceId }) };
     const before = stored.versions.at(-1)?.listing;
     const earlierClaim = preview === null ? null : (before?.preview ?? null);
-    const claim = preview ? await claimOf(participant, preview.datasetId, preview.level) : earlierClaim;
-    const place = { listingId, version: before?.version ?? 1, sinceSeconds: before?.sinceSeconds ?? 0, ended: false };
+    const claim = preview ? await claimOf(openHome, preview.datasetId, preview.level) : earlierClaim;
+    const versionFields = { listingId, version: before?.version ?? 1, sinceSeconds: before?.sinceSeconds ?? 0, ended: false };
     assert(before === undefined || before.sealedData || !draft.sealedData, 'a listing is sealed from its first version');
-    const listing = requireValid({ moreColumns: 0, ...chosen, ...admissionOf(draft, before), ...place, preview: claim }, before);
+    const listing = requireValid({ moreColumns: 0, ...chosen, ...admissionOf(draft, before), ...versionFields, preview: claim }, before);
     const isHidden = claim === null && listing.admits === 'link';
     assert(!listing.partnersOnly || isHidden, 'a listing for partners is unlisted, and has no preview');
 
-    await noteInHome(participant, listing);
-    if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(participant, stored);
+    await noteInHome(openHome, listing);
+    if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(openHome, stored);
     if (preview && claim) {
-      const text = await ownPreview(participant, preview.datasetId, preview.level);
-      await participant.documents.save(previewDocument(listingId, claim.hash), { version: 1, text });
-      await savePreviewSent(participant, preview.datasetId, JSON.stringify({ preview: claim }));
+      const text = await ownPreview(openHome, preview.datasetId, preview.level);
+      await openHome.documents.save(previewDocument(listingId, claim.hash), { version: 1, text });
+      await savePreviewSent(openHome, preview.datasetId, JSON.stringify({ preview: claim }));
     }
-    return save(participant, await withVersion(participant, stored, salt, listing));
+    return save(openHome, await withVersion(openHome, stored, salt, listing));
   });
 }
 
@@ -166,7 +166,7 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
  * Marks the home if the listing uses newer features.
  * Older versions of Vouchsafe then refuse to open the home, instead of ignoring those rules.
  */
-export async function noteInHome({ membership }: Participant, listing: Listing): Promise<void> {
+export async function noteInHome({ membership }: OpenHome, listing: Listing): Promise<void> {
   const { needsApproval, sealedData, absent, converted, skipped } = listing;
   if (absent || converted || skipped) await membership.noteAdaptedFeeds();
   if (needsApproval) await membership.noteShares();
@@ -221,23 +221,23 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
 }
 
 /** Signs `content` as the listing's next version, and returns the listing with that version appended. Saves nothing. */
-async function withVersion(participant: TradingHome, stored: StoredListing, salt: Hex, content: Listing): Promise<StoredListing> {
-  const { random, trade, clock } = participant;
+async function withVersion(openHome: TradingHome, stored: StoredListing, salt: Hex, content: Listing): Promise<StoredListing> {
+  const { random, trade, clock } = openHome;
   const sinceSeconds = Number(await whileOnline(() => trade.timeSeconds(), Math.floor(clock.nowMs() / 1000)));
   const version = (stored.versions.at(-1)?.listing.version ?? 0) + 1;
   // A merge can use up the last version number. No version could end the listing after that, so this one ends it.
   const listing = { ...content, version, sinceSeconds, ended: content.ended || version === VERSIONS_MAX };
-  const { place } = catalogueSources(participant, stored.pseudonymIndex);
-  const signed = await signListing(random, participant.keysOf(stored.pseudonymIndex).account, place, salt, listing);
+  const { deployment } = catalogueSources(openHome, stored.pseudonymIndex);
+  const signed = await signListing(random, openHome.keysOf(stored.pseudonymIndex).account, deployment, salt, listing);
   return { ...stored, versions: [...stored.versions, { listing, signed }] };
 }
 
 export const saltOf = ({ versions }: StoredListing): Hex => (versions[0] as Version).signed.salt;
 
 /** Stores the version that ends a listing. The program makes no offer for it from then on. */
-export function storeEnd(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
-  return change(participant, listingId, async (stored) =>
-    newestListing(stored).ended ? stored : withVersion(participant, stored, saltOf(stored), { ...newestListing(stored), ended: true }),
+export function storeEnd(openHome: TradingHome, listingId: Hex): Promise<StoredListing> {
+  return change(openHome, listingId, async (stored) =>
+    newestListing(stored).ended ? stored : withVersion(openHome, stored, saltOf(stored), { ...newestListing(stored), ended: true }),
   );
 }
 
@@ -247,13 +247,13 @@ export function storeEnd(participant: TradingHome, listingId: Hex): Promise<Stor
  * @throws AppError `LISTING_IS_SHARED`, `LISTING_INVALID`
  */
 export function storeApproval(
-  participant: Participant,
+  openHome: OpenHome,
   listingId: Hex,
   buyer: Hex,
   approved: boolean,
   present: readonly string[],
 ): Promise<StoredListing> {
-  return change(participant, listingId, async (stored) => {
+  return change(openHome, listingId, async (stored) => {
     const listing = newestListing(stored);
     if (listing.partnersOnly)
       throw new AppError('LISTING_IS_SHARED', {
@@ -265,14 +265,14 @@ export function storeApproval(
     if (approved || listing.admits !== 'link' || listing.needsApproval || listing.ended) return { ...stored, buyers };
     const next = requireValid({ ...listing, needsApproval: true }, listing);
     const staying = Object.fromEntries(present.map((address) => [address, true]));
-    await participant.membership.noteShares();
-    return withVersion(participant, { ...stored, buyers: { ...staying, ...buyers } }, saltOf(stored), next);
+    await openHome.membership.noteShares();
+    return withVersion(openHome, { ...stored, buyers: { ...staying, ...buyers } }, saltOf(stored), next);
   });
 }
 
 /** Adds a share to its listing, or replaces it. */
-export function storeShare(participant: LocalHome, listingId: Hex, share: Share): Promise<StoredListing> {
-  return change(participant, listingId, async (stored) => {
+export function storeShare(openHome: LocalHome, listingId: Hex, share: Share): Promise<StoredListing> {
+  return change(openHome, listingId, async (stored) => {
     const others = (stored.shares ?? []).filter(({ shareId }) => shareId !== share.shareId);
     return { ...stored, shares: [...others, share] };
   });
@@ -301,9 +301,9 @@ function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
  * Returns who can read a sealed (end-to-end encrypted) share.
  * Every partner of any version counts, even one whose share has ended or was lost in a restore.
  */
-export function audienceOfShare(participant: LocalHome, stored: StoredListing, share: Share): Audience {
-  const listing = withPartners(participant, stored);
-  const { account } = participant.keysOf(stored.pseudonymIndex);
+export function audienceOfShare(openHome: LocalHome, stored: StoredListing, share: Share): Audience {
+  const listing = withPartners(openHome, stored);
+  const { account } = openHome.keysOf(stored.pseudonymIndex);
   const tagOf = ({ shareId, confirmed }: Share) =>
     confirmed && partnerTag(shareKey(account, listing.listingId, shareId), confirmed.partner);
   // Include the local confirmations too.
@@ -317,14 +317,14 @@ export function audienceOfShare(participant: LocalHome, stored: StoredListing, s
  * Stores a version that shows the partners that they are confirmed.
  * Changes nothing if the listing has reached its limit of size or versions.
  */
-export function storePartners(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
-  return change(participant, listingId, async (stored) => {
+export function storePartners(openHome: TradingHome, listingId: Hex): Promise<StoredListing> {
+  return change(openHome, listingId, async (stored) => {
     const listing = newestListing(stored);
-    const next = withPartners(participant, stored);
+    const next = withPartners(openHome, stored);
     const hasRoom = listing.version < VERSIONS_MAX - 1 && isValid(next);
     const isSame = (field: 'partners' | 'vouched') => isDeepStrictEqual(next[field] ?? [], listing[field] ?? []);
     if (listing.ended || !hasRoom || (isSame('partners') && isSame('vouched'))) return stored;
-    return withVersion(participant, stored, saltOf(stored), next);
+    return withVersion(openHome, stored, saltOf(stored), next);
   });
 }
 
@@ -332,12 +332,12 @@ export function storePartners(participant: TradingHome, listingId: Hex): Promise
  * Stores the version that ends a share.
  * This ends the whole listing if it is for a dataset, or if it has no room for further versions or ended shares.
  */
-export function storeShareEnd(participant: TradingHome, listingId: Hex, shareId: Hex): Promise<StoredListing> {
-  return change(participant, listingId, async (stored) => {
+export function storeShareEnd(openHome: TradingHome, listingId: Hex, shareId: Hex): Promise<StoredListing> {
+  return change(openHome, listingId, async (stored) => {
     const listing = newestListing(stored);
     if (hasShareEnded(listing, shareId)) return stored;
     const isLast = listing.feed === null || listing.version >= VERSIONS_MAX - 1;
-    return withVersion(participant, stored, saltOf(stored), isLast ? { ...listing, ended: true } : withEndedShares(listing, [shareId]));
+    return withVersion(openHome, stored, saltOf(stored), isLast ? { ...listing, ended: true } : withEndedShares(listing, [shareId]));
   });
 }
 
@@ -359,32 +359,32 @@ function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listi
  * It first adopts newer versions from the storage nodes, which a home from a backup may lack.
  * @throws AppError `LISTING_UNKNOWN`
  */
-export async function currentListing(participant: TradingHome, listingId: Hex): Promise<Listing> {
+export async function currentListing(openHome: TradingHome, listingId: Hex): Promise<Listing> {
   const adopted = (stored: StoredListing) =>
-    rebase(participant, stored).catch((error: unknown) => {
+    rebase(openHome, stored).catch((error: unknown) => {
       // The error can be ignored here, because sending the change asks the nodes again and reports it.
       if (isAppError(error)) return stored;
       throw error;
     });
-  return newestListing(await change(participant, listingId, adopted));
+  return newestListing(await change(openHome, listingId, adopted));
 }
 
 /** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */
-export async function sendListing(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
-  await change(participant, listingId, (stored) =>
-    rebase(participant, stored).catch((error: unknown) => {
-      if (!isAppError(error, 'CATALOGUE_UNREACHABLE') || isSent(participant, stored)) throw error;
+export async function sendListing(openHome: TradingHome, listingId: Hex): Promise<StoredListing> {
+  await change(openHome, listingId, (stored) =>
+    rebase(openHome, stored).catch((error: unknown) => {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE') || isSent(openHome, stored)) throw error;
       // A command fails with this error, so it must say that the change is stored and will be sent later.
       throw new AppError('CATALOGUE_UNREACHABLE', { ...error.sentences, consequence: sentLater }, { cause: error });
     }),
   );
-  return change(participant, listingId, async (stored) => {
-    if (isSent(participant, stored)) return stored;
+  return change(openHome, listingId, async (stored) => {
+    if (isSent(openHome, stored)) return stored;
 
-    const { documents, random } = participant;
-    const { listing, secret } = knownListing(participant, stored);
-    const sources = catalogueSources(participant, stored.pseudonymIndex);
-    const market = tradeTools(participant).place.market.address;
+    const { documents, random } = openHome;
+    const { listing, secret } = knownListing(openHome, stored);
+    const sources = catalogueSources(openHome, stored.pseudonymIndex);
+    const market = tradeTools(openHome).deployment.market.address;
     const sent = stored.sent?.market === market ? stored.sent.version : 0;
     const missing = stored.versions.filter(({ signed }) => signed.version > sent);
     const claim = listing.ended ? null : listing.preview;
@@ -392,7 +392,7 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
     const text = currentPreview && (await documents.load(currentPreview))?.text;
     const box = text && (await sealForLink(random, { listingId, secret }, 'listing-preview', text));
 
-    if (!listing.ended) await leaveTerms(participant, stored.pseudonymIndex, listing.terms);
+    if (!listing.ended) await uploadTerms(openHome, stored.pseudonymIndex, listing.terms);
     const failure = await sendToProxies(sources, async (node) => {
       for (const { signed } of missing)
         await node.putListing(signed).catch((error: unknown) => {
@@ -423,25 +423,25 @@ function notSentError(failure: AppError): AppError {
 /**
  * Adopts the newer versions at the storage nodes, which a home from a backup lacks. An unsent local change is then applied on top of them.
  */
-async function rebase(participant: TradingHome, stored: StoredListing): Promise<StoredListing> {
+async function rebase(openHome: TradingHome, stored: StoredListing): Promise<StoredListing> {
   const own = newestListing(stored);
-  const copies = await newestCopies(catalogueSources(participant, stored.pseudonymIndex), own.listingId);
+  const copies = await newestCopies(catalogueSources(openHome, stored.pseudonymIndex), own.listingId);
   const foreign = copies.find(({ signature }) => !stored.versions.some(({ signed }) => signed.signature === signature));
   const sent = stored.sent?.version ?? 0;
   if (foreign === undefined || foreign.version <= sent) return stored;
 
-  const found = await versionsUpTo(participant, stored.pseudonymIndex, foreign, sent + 1);
+  const found = await versionsUpTo(openHome, stored.pseudonymIndex, foreign, sent + 1);
   if (found.at(-1)?.signed !== foreign) return stored;
   const next = { ...stored, versions: [...stored.versions.filter(({ signed }) => signed.version <= sent), ...found] };
   const base = stored.versions.find(({ signed }) => signed.version === sent)?.listing;
   const newer = newestListing(next);
   if (own.version > sent && !newer.ended)
-    return withVersion(participant, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
+    return withVersion(openHome, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
   const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
   // The nodes may have hidden this version while this home ended the listing or a share. An end must never be undone, so we apply it again.
   const merged = newer.partnersOnly ? withStrictest(newer, newer, own) : newer;
   const strictest = { ...merged, ended: merged.ended || own.ended };
-  return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(participant, adopted, foreign.salt, strictest);
+  return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(openHome, adopted, foreign.salt, strictest);
 }
 
 /**
@@ -469,13 +469,13 @@ function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): L
   return isValid(listing) ? listing : own;
 }
 
-async function versionsUpTo(participant: TradingHome, pseudonymIndex: number, newest: SignedListing, first: number): Promise<Version[]> {
-  const { account } = participant.keysOf(pseudonymIndex);
+async function versionsUpTo(openHome: TradingHome, pseudonymIndex: number, newest: SignedListing, first: number): Promise<Version[]> {
+  const { account } = openHome.keysOf(pseudonymIndex);
   const open = (signed: SignedListing, partnersOnly: boolean) => openListing(signed, secretOf(account, newest.listingId, partnersOnly));
   const versions: Version[] = [];
   for (let version = first; version <= newest.version; version++) {
     const [signed] =
-      version === newest.version ? [newest] : await newestCopies(catalogueSources(participant, pseudonymIndex), newest.listingId, version);
+      version === newest.version ? [newest] : await newestCopies(catalogueSources(openHome, pseudonymIndex), newest.listingId, version);
     const listing = signed && ((await open(signed, false)) ?? (await open(signed, true)));
     if (signed && listing) versions.push({ listing, signed });
   }
@@ -487,24 +487,24 @@ async function versionsUpTo(participant: TradingHome, pseudonymIndex: number, ne
  * Approvals and refusals of buyers cannot be restored, because the storage nodes do not have them.
  * @throws AppError `CATALOGUE_*`
  */
-export async function restoreListings(participant: Participant): Promise<void> {
-  for (const { index: pseudonymIndex, address } of participant.pseudonyms)
-    for (const newest of await newestListings(catalogueSources(participant, pseudonymIndex), 'own')) {
-      if (newest.owner !== address || (await loadListing(participant, newest.listingId)) !== undefined) continue;
-      const versions = await versionsUpTo(participant, pseudonymIndex, newest, 1);
-      const sent = { version: newest.version, market: tradeTools(participant).place.market.address };
-      for (const { listing } of versions.slice(-1)) await noteInHome(participant, listing);
-      if (versions.at(-1)?.signed === newest) await save(participant, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
+export async function restoreListings(openHome: OpenHome): Promise<void> {
+  for (const { index: pseudonymIndex, address } of openHome.pseudonyms)
+    for (const newest of await newestListings(catalogueSources(openHome, pseudonymIndex), 'own')) {
+      if (newest.owner !== address || (await loadListing(openHome, newest.listingId)) !== undefined) continue;
+      const versions = await versionsUpTo(openHome, pseudonymIndex, newest, 1);
+      const sent = { version: newest.version, market: tradeTools(openHome).deployment.market.address };
+      for (const { listing } of versions.slice(-1)) await noteInHome(openHome, listing);
+      if (versions.at(-1)?.signed === newest) await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
     }
 }
 
 /** Stores the end of a dataset's listing and of all its shares. Works offline. */
-export async function storeEndsOf(participant: TradingHome, datasetId: Hex): Promise<StoredListing[]> {
-  return Promise.all((await listingsOf(participant, datasetId)).map((stored) => storeEnd(participant, newestListing(stored).listingId)));
+export async function storeEndsOf(openHome: TradingHome, datasetId: Hex): Promise<StoredListing[]> {
+  return Promise.all((await listingsOf(openHome, datasetId)).map((stored) => storeEnd(openHome, newestListing(stored).listingId)));
 }
 
 /** Ends the listing and the shares of a dataset. @throws the errors of {@link sendListing} */
-export async function endListingOf(participant: TradingHome, datasetId: Hex): Promise<void> {
-  for (const stored of await storeEndsOf(participant, datasetId))
-    if (!isSent(participant, stored)) await sendListing(participant, newestListing(stored).listingId);
+export async function endListingOf(openHome: TradingHome, datasetId: Hex): Promise<void> {
+  for (const stored of await storeEndsOf(openHome, datasetId))
+    if (!isSent(openHome, stored)) await sendListing(openHome, newestListing(stored).listingId);
 }

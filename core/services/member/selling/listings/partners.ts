@@ -30,16 +30,16 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
  */
 const epochFile = ({ home }: LocalHome) => join(home, 'share-epoch');
 
-export async function loadEpoch(participant: LocalHome): Promise<string | null> {
-  const path = epochFile(participant);
+export async function loadEpoch(openHome: LocalHome): Promise<string | null> {
+  const path = epochFile(openHome);
   return existsSync(path) ? textFile(path, say`a file of your shares`) : null;
 }
 
-export async function ensureEpoch(participant: LocalHome): Promise<string> {
-  const known = await loadEpoch(participant);
+export async function ensureEpoch(openHome: LocalHome): Promise<string> {
+  const known = await loadEpoch(openHome);
   if (known !== null) return known;
-  const epoch = toHex(participant.random.bytes(16));
-  await writeFileAtomically(epochFile(participant), utf8(epoch));
+  const epoch = toHex(openHome.random.bytes(16));
+  await writeFileAtomically(epochFile(openHome), utf8(epoch));
   return epoch;
 }
 
@@ -73,13 +73,13 @@ const claimants = new WeakMap<ShareClaim, Hex | null>();
  * Returns the share that a request claims, and the member who claims it. Returns undefined unless the claim is valid for this listing (rule
  * S1). For a sealed share, the buyer must also have signed its encryption key (rule S8).
  */
-export function validClaim(participant: LocalHome, stored: StoredListing, { buyer, order }: Ordered): Claimed | undefined {
+export function validClaim(openHome: LocalHome, stored: StoredListing, { buyer, order }: Ordered): Claimed | undefined {
   const { share: claim, version } = order;
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
   if (claim === undefined || share === undefined) return undefined;
   const { listingId, sealedData } = newestListing(stored);
   if (!claimants.has(claim)) {
-    const key = keyOfShare(participant, stored, share.shareId);
+    const key = keyOfShare(openHome, stored, share.shareId);
     claimants.set(claim, sealedData && !hasSignedKey(key, listingId, buyer, claim) ? null : claimantOf(key, buyer, claim));
   }
   const claimant = claimants.get(claim);
@@ -97,17 +97,17 @@ export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWor
  * Whether a drafted offer would bypass a share's rules, for example because it was made by hand, or before the share ended or the home was
  * restored.
  */
-export async function breaksShare(participant: ReadingHome, sale: SaleWork): Promise<boolean> {
-  const shared = async () => (await storedListings(participant)).filter((stored) => newestListing(stored).partnersOnly);
+export async function breaksShare(openHome: ReadingHome, sale: SaleWork): Promise<boolean> {
+  const shared = async () => (await storedListings(openHome)).filter((stored) => newestListing(stored).partnersOnly);
   if ((await shared()).length === 0) return false;
   // Reading the order may wait for the chain, and the share can end meanwhile. So the listing is loaded again afterwards.
-  const ordered = await orderOfSale(participant, sale);
+  const ordered = await orderOfSale(openHome, sale);
   const stored = (await shared()).find((each) => newestListing(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
   if (stored === undefined) return false;
 
   const listing = newestListing(stored);
-  const claimed = sale.listed && ordered && validClaim(participant, stored, ordered);
-  if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(participant)) !== null) return true;
+  const claimed = sale.listed && ordered && validClaim(openHome, stored, ordered);
+  if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(openHome)) !== null) return true;
   // The draft must be encrypted for this claim's key, because a forged chain could replace an ended share's request with that of a running
   // share.
   if (claimed.partnerKey !== sale.listed?.seal?.partnerKey) return true;

@@ -31,7 +31,7 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
 import { type Book, type BookState, DAY_SECONDS, type RunningOffer, shareAccount } from './book.ts';
@@ -78,7 +78,7 @@ function shareRoom(round: Round, listingId: Hex, shareId: Hex): number {
 
 export class Responder {
   readonly stocks = new Map<Hex, Stock>();
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #book: Book;
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
@@ -86,7 +86,7 @@ export class Responder {
   /** The markets whose judges are known to support sealed (end-to-end encrypted) sales. */
   readonly #sealingMarkets = new Set<Hex>();
 
-  constructor(member: Member, book: Book, requestRound: () => void) {
+  constructor(member: MemberContext, book: Book, requestRound: () => void) {
     this.#member = member;
     this.#book = book;
     this.#requestRound = requestRound;
@@ -97,20 +97,20 @@ export class Responder {
    * @throws AppError `CHAIN_UNREACHABLE`
    */
   async round(listings: readonly StoredListing[], mayOffer: (stored: StoredListing) => boolean): Promise<Map<Hex, Findings>> {
-    const { participant, closing } = this.#member;
-    const round = await participant.index.reading(() => this.#readRound(listings));
+    const { openHome, closing } = this.#member;
+    const round = await openHome.index.reading(() => this.#readRound(listings));
     const all = new Map<Hex, Findings>();
     for (const stored of listings) {
       const findings: Findings = { error: undefined, unadmitted: [], state: '' };
       all.set(newestListing(stored).listingId, findings);
-      const buyers = await listBuyers(participant, stored, round.book, round.now);
+      const buyers = await listBuyers(openHome, stored, round.book, round.now);
       // Buyers who have paid before are served first, in case the limit of deposits does not allow offers to all.
       for (const buyer of buyers.sort((left, right) => Number(hasPaidIn(round, right)) - Number(hasPaidIn(round, left)))) {
         closing.throwIfAborted();
         const open = [...round.book.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
         findings.state += `${buyer.asks?.request.requestId} ${buyer.account.paid} ${open.length} `;
         if (buyer.state !== 'admitted' && buyer.asks !== undefined) findings.unadmitted.push(buyer);
-        if (await nameDelegate(participant, buyer.buyer, buyer.claimed)) this.#member.changed('people');
+        if (await nameDelegate(openHome, buyer.buyer, buyer.claimed)) this.#member.changed('people');
         // Trouble with one buyer must not keep the others waiting.
         await this.#serve(round, stored, buyer, mayOffer(stored)).catch((error: unknown) => {
           if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
@@ -122,33 +122,33 @@ export class Responder {
   }
 
   async #readRound(listings: readonly StoredListing[]): Promise<Round> {
-    const { participant, agenda } = this.#member;
-    const nowMs = participant.clock.nowMs();
+    const { openHome, agenda } = this.#member;
+    const nowMs = openHome.clock.nowMs();
     for (const [name, { atMs }] of this.#failed) if (Math.abs(nowMs - atMs) >= 2 * SLOW_RETRY_MS) this.#failed.delete(name);
 
     // Read the stored offers before the book. If an offer reaches the chain in between, the book then includes it.
-    const storedSales = new Map((await sales(participant)).map((work) => [work.offerId, work]));
+    const storedSales = new Map((await sales(openHome)).map((work) => [work.offerId, work]));
     const book = await this.#book.read(listings.map((stored) => newestListing(stored).listingId));
     const running = new Map(book.running);
-    const now = await participant.trade.timeSeconds();
+    const now = await openHome.trade.timeSeconds();
 
     for (const work of storedSales.values()) {
       const { offerId, requestId, datasetId, listed } = work;
       if (listed === undefined) continue;
       if (work.state === 'ended' && agenda.view(jobOf(offerId)) === undefined) await this.#removeEndedSale(work);
       if (!isDraft(work) || running.has(offerId)) continue;
-      const { request } = await requirePublishedRequest(participant, requestId);
+      const { request } = await requirePublishedRequest(openHome, requestId);
       const made = { offerId, requestId, datasetId, listingId: listed.listingId, period: listed.delivery?.period ?? null };
       const shareId = orderIn(request.words)?.share?.id;
       running.set(offerId, { ...made, buyer: request.buyer, shareId, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
     }
-    return { listings, displaced: new Set(), book, running, storedSales, limit: await depositLimit(participant), now };
+    return { listings, displaced: new Set(), book, running, storedSales, limit: await depositLimit(openHome), now };
   }
 
   /** Removes the document of a delivery or an unsold offer, because the chain has its history. A sold dataset keeps its document. */
   async #removeEndedSale(work: SaleWork): Promise<void> {
     const isUnsold = work.state === 'ended' && work.outcome === 'unsold';
-    if (isUnsold || work.listed?.delivery) await this.#member.participant.documents.remove(saleDocument(work.offerId));
+    if (isUnsold || work.listed?.delivery) await this.#member.openHome.documents.remove(saleDocument(work.offerId));
   }
 
   async #serve(round: Round, stored: StoredListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
@@ -181,10 +181,10 @@ export class Responder {
     for (const item of items.length > 0 && (await this.#isLive(buyer, round.now)) ? items : []) {
       if (asks.listing.sealedData) await this.#requireJudges(asks.request.market);
       await this.#makeRoom(round, buyer, deposit);
-      if (partnersOnly && item === items[0]) await fundShare(this.#member.participant, stored, buyer.buyer, asks.listing.price);
+      if (partnersOnly && item === items[0]) await fundShare(this.#member.openHome, stored, buyer.buyer, asks.listing.price);
       await this.#offer(round, asks, buyer.claimed, item).catch((error: unknown) => {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
-        this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.participant.clock.nowMs(), error });
+        this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.openHome.clock.nowMs(), error });
         errors.push(error);
       });
     }
@@ -223,7 +223,7 @@ export class Responder {
 
   #recentFailure(name: string): { readonly error: unknown } | undefined {
     const failure = this.#failed.get(name);
-    return failure && Math.abs(this.#member.participant.clock.nowMs() - failure.atMs) < SLOW_RETRY_MS ? failure : undefined;
+    return failure && Math.abs(this.#member.openHome.clock.nowMs() - failure.atMs) < SLOW_RETRY_MS ? failure : undefined;
   }
 
   async #dueItems(
@@ -250,14 +250,14 @@ export class Responder {
    */
   async #isLive({ buyer, claimed }: Buyer, now: bigint): Promise<boolean> {
     const addresses = new Set([buyer, claimed?.claimant ?? buyer]);
-    const entities = await Promise.all([...addresses].map((address) => this.#member.participant.chain.entity(address)));
+    const entities = await Promise.all([...addresses].map((address) => this.#member.openHome.chain.entity(address)));
     return entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now);
   }
 
   /** Checks that the market's judges support sealed sales. An outdated judge would rule such a sale against the owner. */
   async #requireJudges(market: Hex): Promise<void> {
     if (this.#sealingMarkets.has(market)) return;
-    await requireSealingJudges(this.#member.participant, market, 'now');
+    await requireSealingJudges(this.#member.openHome, market, 'now');
     this.#sealingMarkets.add(market);
   }
 
@@ -268,20 +268,20 @@ export class Responder {
     { datasetId, delivery }: StockItem,
   ): Promise<void> {
     const { request, listing } = asks;
-    const { participant, agenda } = this.#member;
+    const { openHome, agenda } = this.#member;
     const { listingId, terms } = listing;
     const { requestId, buyer } = request;
     const partnerKey = claimed?.partnerKey;
     const seal = partnerKey && { partnerKey, requirementHash: String(request.requirementHash), everyReading: listing.everyReading };
     assert((seal !== undefined) === (listing.sealedData === true), 'the admitted partner of a sealed share has signed a key');
     const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }), ...(seal && { seal }) };
-    await requireVersion2Dataset(participant, datasetId);
-    const columns = promisedColumns(listing, (await (await participant.tables).document(datasetId)).columns);
+    await requireVersion2Dataset(openHome, datasetId);
+    const columns = promisedColumns(listing, (await (await openHome.tables).document(datasetId)).columns);
     if (columns === null) throw notMetError();
 
     // The owner has promised these conditions, so their units are not in doubt.
     const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
-    const { offerId } = await draftSale(participant, requestId, datasetId, choices);
+    const { offerId } = await draftSale(openHome, requestId, datasetId, choices);
     const period = delivery?.period ?? null;
     const made = { offerId, listingId, buyer, requestId, datasetId, period, shareId: claimed?.share.shareId };
     round.running.set(offerId, { ...made, deposit: depositOf(request), isSold: false, atSeconds: Number(round.now) });
@@ -290,24 +290,24 @@ export class Responder {
 
   /** Gives an offer a job if a crash has left it without one, and retries a job that has failed. Returns the job's error. */
   async #resumeJob({ storedSales }: Round, { offerId }: RunningOffer): Promise<unknown> {
-    const { agenda, participant } = this.#member;
+    const { agenda, openHome } = this.#member;
     const work = storedSales.get(offerId);
     const job = agenda.view(jobOf(offerId));
     if (work === undefined || (job !== undefined && job.state !== 'failed' && job.state !== 'paused')) return undefined;
-    if (Math.abs(participant.clock.nowMs() - (job?.restingSinceMs ?? 0)) >= SLOW_RETRY_MS) await agenda.add(jobOf(offerId));
+    if (Math.abs(openHome.clock.nowMs() - (job?.restingSinceMs ?? 0)) >= SLOW_RETRY_MS) await agenda.add(jobOf(offerId));
     return job?.error;
   }
 
   async #takeBack(round: Round, { pseudonymIndex }: StoredListing, offer: RunningOffer): Promise<void> {
     const { offerId, requestId, datasetId, listingId } = offer;
-    const { participant, agenda, closing, changed } = this.#member;
-    const load = () => participant.documents.load(saleDocument(offerId));
+    const { openHome, agenda, closing, changed } = this.#member;
+    const load = () => openHome.documents.load(saleDocument(offerId));
     await agenda.remove(jobOf(offerId));
     // A home from a backup may have no document of the offer.
     const facts = { offerId, requestId, datasetId, pseudonymIndex, positions: [0], listed: { listingId, terms: null } };
     const work: SaleWork = (await load()) ?? { version: 2, state: 'offered', ...facts };
     try {
-      if (await withdrawSale(participant, work, closing)) round.running.delete(offerId);
+      if (await withdrawSale(openHome, work, closing)) round.running.delete(offerId);
     } finally {
       const left = await load();
       if (left?.state === 'ended') await this.#removeEndedSale({ ...left, ...(work.listed && { listed: work.listed }) });

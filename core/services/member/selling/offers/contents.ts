@@ -21,7 +21,7 @@ import { lineageOf } from '../../data/datasets/lineage.ts';
 import type { PlannedPart } from '../../data/datasets/parts.ts';
 import { tableOfDataset } from '../../data/datasets/tables.ts';
 import { termsOfDataset } from '../../data/terms-of-use.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { whileOnline } from '../../work/member.ts';
@@ -58,29 +58,29 @@ export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[],
 }
 
 /** Describes the data that an offer would hold, without making the offer. Works offline for a request that this home has seen. */
-export async function offerContents(participant: Participant, query: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
+export async function offerContents(openHome: OpenHome, query: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
   const requestId = query.requestId as Hex;
-  const source = await tableOfDataset(participant, query.datasetId as Hex);
-  const data = await offeredData(participant, requestId, source, { columns: query.columns ?? undefined, part: query.part });
+  const source = await tableOfDataset(openHome, query.datasetId as Hex);
+  const data = await offeredData(openHome, requestId, source, { columns: query.columns ?? undefined, part: query.part });
   const { planned, existing, positions } = data;
-  const contents = await (await participant.tables).cutContents(source.datasetId, planned.cut);
+  const contents = await (await openHome.tables).cutContents(source.datasetId, planned.cut);
 
-  const { request } = await requirePublishedRequest(participant, requestId);
-  const isMade = existing && (await loadActiveSale(participant, tradeOfferId(requestId, existing.datasetId).toString()));
-  const { yes, unknown } = await overlapping(participant, planned.footprint, request);
+  const { request } = await requirePublishedRequest(openHome, requestId);
+  const isMade = existing && (await loadActiveSale(openHome, tradeOfferId(requestId, existing.datasetId).toString()));
+  const { yes, unknown } = await overlapping(openHome, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
-  const blocker = isMade ? null : await whileOnline(() => blockerAmong(participant, request, among), null);
+  const blocker = isMade ? null : await whileOnline(() => blockerAmong(openHome, request, among), null);
 
   const titles = positions.map((position) => contents.columns[position]?.title ?? '');
-  const hasTerms = (await termsOfDataset(participant, (existing ?? source).datasetId)) !== null;
+  const hasTerms = (await termsOfDataset(openHome, (existing ?? source).datasetId)) !== null;
   return {
     ...contentsView(contents),
     cut: planned.cut,
     asked: [...data.asked],
     offeredId: existing?.datasetId ?? null,
-    provingSeconds: await provingSecondsFor(participant, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }),
+    provingSeconds: await provingSecondsFor(openHome, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }),
     isRecorded: existing?.state === 'ready',
-    original: await originalOf(participant, planned),
+    original: await originalOf(openHome, planned),
     becomesPublic: [
       say`Your pseudonym, and that this data meets the conditions of the request.`,
       say`The names, units and decimal places of these columns: ${titleList(titles)}.`,
@@ -96,10 +96,10 @@ export async function offerContents(participant: Participant, query: RequestOf<'
 }
 
 /** Describes the source's original file, and what it holds beyond the part. */
-export async function originalOf(participant: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
-  const { original, columns, rows } = await (await participant.tables).document(source.datasetId);
+export async function originalOf(openHome: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
+  const { original, columns, rows } = await (await openHome.tables).document(source.datasetId);
   if (original === null) return null;
-  const { beyond } = await lineageOf(participant, source.datasetId);
+  const { beyond } = await lineageOf(openHome, source.datasetId);
   const left = columns.filter((_, position) => plan.columns.every((column) => column.source !== position)).map(({ title }) => title);
   const known = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
   const otherRows = rows - (plan.endRow - plan.firstRow);

@@ -38,21 +38,21 @@ export interface DatasetUses {
 const uses = memoized<DatasetUses>();
 
 /** Loads the user's earlier offers. The result is cached until the offers or datasets change. Works offline. */
-export async function loadDatasetUses(participant: ReadingHome): Promise<DatasetUses> {
-  const all = await sales(participant);
-  const inputs = [all, await datasets(participant), await copiedDatasets(participant), revisionsOf(participant).own];
-  return uses(participant, inputs, () => readUses(participant, all));
+export async function loadDatasetUses(openHome: ReadingHome): Promise<DatasetUses> {
+  const all = await sales(openHome);
+  const inputs = [all, await datasets(openHome), await copiedDatasets(openHome), revisionsOf(openHome).own];
+  return uses(openHome, inputs, () => readUses(openHome, all));
 }
 
-async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Promise<DatasetUses> {
+async function readUses(openHome: ReadingHome, all: readonly SaleWork[]): Promise<DatasetUses> {
   const made = Map.groupBy(
     all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
     ({ requestId }) => requestId,
   );
-  const copyIds = (await copiedDatasets(participant)).flatMap((copied) => copied.copyIds);
+  const copyIds = (await copiedDatasets(openHome)).flatMap((copied) => copied.copyIds);
   const offeredIds = new Set([...all.map(({ datasetId }) => datasetId), ...copyIds]);
-  const origins = offeredIds.size === 0 ? new Map<Hex, Lineage>() : await lineages(participant);
-  const jointUseOf = await jointUseFinder(participant, offeredIds);
+  const origins = offeredIds.size === 0 ? new Map<Hex, Lineage>() : await lineages(openHome);
+  const jointUseOf = await jointUseFinder(openHome, offeredIds);
   const sourcesOf = ({ datasetId }: SaleWork) => [datasetId, origins.get(datasetId)?.part?.sourceId ?? datasetId];
   const wholeUses = new Map<Hex, DatasetUse>();
 
@@ -95,12 +95,12 @@ function askedFootprint(
 }
 
 /** Returns a function that sums up the offers of all datasets that are known to overlap some readings. */
-async function jointUseFinder(participant: ReadingHome, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
+async function jointUseFinder(openHome: ReadingHome, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
   const single = new Map<Hex, DatasetUse>();
   await whileOnline(async () => {
-    for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));
+    for (const datasetId of offered) single.set(datasetId, await openHome.trade.usageOf(datasetId));
   }, undefined);
   if (single.size === 0) return () => jointUse([]);
-  const overlapping = await overlapFinder(participant, single.keys());
+  const overlapping = await overlapFinder(openHome, single.keys());
   return (footprint) => jointUse(overlapping(footprint).yes.flatMap((datasetId) => single.get(datasetId) ?? []));
 }

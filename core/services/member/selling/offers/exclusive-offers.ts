@@ -39,15 +39,15 @@ interface Blocker {
  * Finds all datasets that overlap the readings described by `footprint`, including the dataset that holds them.
  * Only exclusive trades can block a non-exclusive `request`, so the search then skips the chain's other offers.
  */
-export async function overlapping(participant: ReadingHome, footprint: Footprint, request?: Terms): Promise<Overlapping> {
-  const owners = participant.pseudonyms.map(({ address }) => address);
+export async function overlapping(openHome: ReadingHome, footprint: Footprint, request?: Terms): Promise<Overlapping> {
+  const owners = openHome.pseudonyms.map(({ address }) => address);
   const among = request?.exclusiveUntil === 0n ? ({ isExclusive: true, states: ['open', 'sold', 'paid'] } as const) : {};
   // The chain also knows the offers that this home does not: those from another computer, and those since a restored backup.
-  const recorded = await whileOnline(async () => (await participant.index.offers({ owners, ...among })).items, []);
-  const delegated = request?.exclusiveUntil ? await whileOnline(() => offersOfDelegates(participant), []) : [];
-  const stored = await participant.records(saleDocument);
+  const recorded = await whileOnline(async () => (await openHome.index.offers({ owners, ...among })).items, []);
+  const delegated = request?.exclusiveUntil ? await whileOnline(() => offersOfDelegates(openHome), []) : [];
+  const stored = await openHome.records(saleDocument);
   const offered = [...stored, ...recorded, ...delegated].map(({ datasetId }) => datasetId);
-  return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
+  return (await overlapFinder(openHome, [...(await lineages(openHome)).keys(), ...offered]))(footprint);
 }
 
 /** Lists the delegates' offers, because a restored home may not know which copies they have sold. Leaves out the periods of feeds. */
@@ -57,8 +57,8 @@ async function offersOfDelegates({ documents, index }: ReadingHome) {
 }
 
 /** Returns the most serious blocker, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
-export async function blockerAmong(participant: ReadingHome, request: Terms, { yes, unknown }: Overlapping): Promise<Blocker | null> {
-  const { trade } = participant;
+export async function blockerAmong(openHome: ReadingHome, request: Terms, { yes, unknown }: Overlapping): Promise<Blocker | null> {
+  const { trade } = openHome;
   const now = await trade.timeSeconds();
   for (const datasetIds of [yes, unknown]) {
     const found: Blocker[] = [];
@@ -69,7 +69,7 @@ export async function blockerAmong(participant: ReadingHome, request: Terms, { y
     }
 
     const [worst] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
-    const ofCopy = await copyOnSale(participant, request, datasetIds, datasetIds === yes);
+    const ofCopy = await copyOnSale(openHome, request, datasetIds, datasetIds === yes);
     // Report the copy's sale in preference to open offers, because the owner withdraws a copy's offers by ending its sale.
     const blocker = worst?.conflict === 'offered' ? (ofCopy ?? worst) : (worst ?? ofCopy);
     if (blocker !== null) return blocker;
@@ -77,9 +77,9 @@ export async function blockerAmong(participant: ReadingHome, request: Terms, { y
   return null;
 }
 
-async function copyOnSale(participant: LocalHome, request: Terms, among: readonly Hex[], isSure: boolean): Promise<Blocker | null> {
+async function copyOnSale(openHome: LocalHome, request: Terms, among: readonly Hex[], isSure: boolean): Promise<Blocker | null> {
   if (request.exclusiveUntil === 0n) return null;
-  const copied = (await copiedDatasets(participant)).find(({ datasetId, isOnSale }) => isOnSale && among.includes(datasetId));
+  const copied = (await copiedDatasets(openHome)).find(({ datasetId, isOnSale }) => isOnSale && among.includes(datasetId));
   return copied ? { conflict: 'listed', datasetId: copied.datasetId, exclusiveUntil: 0n, isSure } : null;
 }
 
@@ -88,15 +88,15 @@ async function copyOnSale(participant: LocalHome, request: Terms, among: readonl
  * @throws AppError `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `CHAIN_UNREACHABLE`
  */
 export async function requireFree(
-  participant: TradingHome,
+  openHome: TradingHome,
   request: Terms,
   { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },
   acceptOverlap: boolean,
 ): Promise<void> {
-  const { yes, unknown } = await overlapping(participant, footprint, request);
-  if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(participant.documents);
+  const { yes, unknown } = await overlapping(openHome, footprint, request);
+  if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(openHome.documents);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
-  await requireNoBlocker(participant, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
+  await requireNoBlocker(openHome, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
 }
 
 const mutexOf = createKeyedQueue<TradingHome>();
@@ -105,25 +105,20 @@ const mutexOf = createKeyedQueue<TradingHome>();
  * Wraps the outbox, which sends transactions, so it sends an offer only if no trade of another dataset conflicts.
  * The market checks the offered dataset itself.
  */
-export function guardedOutbox(
-  participant: TradingHome,
-  outbox: TradeTools['outbox'],
-  request: Terms,
-  work: SaleWork,
-): TradeTools['outbox'] {
+export function guardedOutbox(openHome: TradingHome, outbox: TradeTools['outbox'], request: Terms, work: SaleWork): TradeTools['outbox'] {
   const { datasetId, acceptsOverlap } = work;
   return {
     ...outbox,
     performAgain: async (name, account, call, ...rest) => {
       const send = () => outbox.performAgain(name, account, call, ...rest);
       if (call.method !== 'offer') return send();
-      const found = await overlapping(participant, await lineageOf(participant, datasetId), request);
+      const found = await overlapping(openHome, await lineageOf(openHome, datasetId), request);
       const yes = found.yes.filter((other) => other !== datasetId);
       if (yes.length + found.unknown.length === 0 && request.exclusiveUntil === 0n) return send();
       // Offers of overlapping datasets go one at a time, so each check sees the offers before it.
-      return mutexOf(participant, async () => {
-        await finishOffers(participant, name);
-        await requireNoBlocker(participant, request, datasetId, { yes, unknown: acceptsOverlap ? [] : found.unknown });
+      return mutexOf(openHome, async () => {
+        await finishOffers(openHome, name);
+        await requireNoBlocker(openHome, request, datasetId, { yes, unknown: acceptsOverlap ? [] : found.unknown });
         return send();
       });
     },
@@ -141,15 +136,15 @@ async function finishOffers({ outbox }: TradingHome, except?: string): Promise<v
  * A dataset that is already marked is checked again, because a mark from a backup can be older than an exclusive sale.
  * @throws AppError `LISTING_EXCLUSIVE`, `CHAIN_UNREACHABLE`
  */
-export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promise<void> {
-  return mutexOf(participant, async () => {
-    const copied = await copyRecordOf(participant, datasetId);
-    await finishOffers(participant);
+export function reserveForCopy(openHome: TradingHome, datasetId: Hex): Promise<void> {
+  return mutexOf(openHome, async () => {
+    const copied = await copyRecordOf(openHome, datasetId);
+    await finishOffers(openHome);
     const request = { exclusiveUntil: 0n };
-    const { yes, unknown } = await overlapping(participant, await lineageOf(participant, datasetId), request);
-    const blocker = await settledBlocker(participant, request, { yes: [datasetId, ...yes], unknown });
-    if (blocker === null) return saveCopied(participant, { ...copied, isOnSale: true });
-    const name = await datasetName(participant, blocker.datasetId);
+    const { yes, unknown } = await overlapping(openHome, await lineageOf(openHome, datasetId), request);
+    const blocker = await settledBlocker(openHome, request, { yes: [datasetId, ...yes], unknown });
+    if (blocker === null) return saveCopied(openHome, { ...copied, isOnSale: true });
+    const name = await datasetName(openHome, blocker.datasetId);
     throw new AppError('LISTING_EXCLUSIVE', {
       what: blocker.isSure ? say`You have offered or sold readings of this data exclusively, in the dataset "${name}".` : doubtAbout(name),
       consequence: 'Nothing was published.',
@@ -158,35 +153,35 @@ export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promis
   });
 }
 
-async function settledBlocker(participant: TradingHome, request: Terms, among: Overlapping): Promise<Blocker | null> {
-  if ((await blockerAmong(participant, request, among)) === null) return null;
+async function settledBlocker(openHome: TradingHome, request: Terms, among: Overlapping): Promise<Blocker | null> {
+  if ((await blockerAmong(openHome, request, among)) === null) return null;
   // The market treats an expired offer as open until it is settled, so we settle our expired offers and check again.
   for (const other of [...among.yes, ...among.unknown])
-    for (const offer of (await participant.index.offers({ datasetId: other, states: ['open', 'sold'] })).items) {
-      const own = participant.pseudonyms.find(({ address }) => address === offer.owner);
-      if (own !== undefined) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(own.index).account);
+    for (const offer of (await openHome.index.offers({ datasetId: other, states: ['open', 'sold'] })).items) {
+      const own = openHome.pseudonyms.find(({ address }) => address === offer.owner);
+      if (own !== undefined) await endOf(tradeTools(openHome, {}, offer.market), offer.offerId, openHome.keysOf(own.index).account);
     }
-  return blockerAmong(participant, request, among);
+  return blockerAmong(openHome, request, among);
 }
 
-async function datasetName(participant: LocalHome, datasetId: Hex): Promise<string> {
-  const ownId = await sourceOfCopy(participant, datasetId);
-  return (await participant.documents.load(datasetDocument(ownId)))?.name ?? ownId;
+async function datasetName(openHome: LocalHome, datasetId: Hex): Promise<string> {
+  const ownId = await sourceOfCopy(openHome, datasetId);
+  return (await openHome.documents.load(datasetDocument(ownId)))?.name ?? ownId;
 }
 
 function doubtAbout(name: string): Sentence {
   return say`Vouchsafe cannot tell whether this data has readings in common with the dataset "${name}". One of the two trades is exclusive.`;
 }
 
-async function requireNoBlocker(participant: TradingHome, request: Terms, datasetId: Hex | null, among: Overlapping): Promise<void> {
+async function requireNoBlocker(openHome: TradingHome, request: Terms, datasetId: Hex | null, among: Overlapping): Promise<void> {
   // The market checks the offered dataset itself, but not its copy.
-  const ofOwnCopy = datasetId === null ? null : await copyOnSale(participant, request, [datasetId], true);
-  const found = await settledBlocker(participant, request, among);
+  const ofOwnCopy = datasetId === null ? null : await copyOnSale(openHome, request, [datasetId], true);
+  const found = await settledBlocker(openHome, request, among);
   const blocker = found?.isSure ? found : (ofOwnCopy ?? found);
   if (blocker === null) return;
 
   const other = blocker.datasetId;
-  const name = await datasetName(participant, other);
+  const name = await datasetName(openHome, other);
   const consequence = 'Nothing was offered and no deposit was locked.';
   const data = { datasetId, overlaps: other };
   if (!blocker.isSure) {
@@ -195,7 +190,7 @@ async function requireNoBlocker(participant: TradingHome, request: Terms, datase
   }
 
   const { what, remedy } = describeBlocker(blocker);
-  const isOwnCopy = (await sourceOfCopy(participant, other)) === datasetId;
+  const isOwnCopy = (await sourceOfCopy(openHome, other)) === datasetId;
   const cause = isOwnCopy ? [] : [say`This comes from the dataset "${name}", which has some of the same readings.`];
   throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
 }

@@ -15,7 +15,7 @@ import { requireOfferView } from '../../history/trades/offer-views.ts';
 import { otherPreviewError } from '../../market/previews/previews.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { removeCopies } from '../../market/requests/request-copies.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { requireAgreement, requireAgreementFor } from '../shares/exposure.ts';
 import { hasSeals } from '../shares/outlets.ts';
@@ -24,59 +24,59 @@ import { offeredData, partForOffer } from './offered-data.ts';
 import { draftSale, loadActiveSale, requireSale, tryRequest } from './offers.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
 
-export function offerHandlers(member: Member) {
-  const { participant } = member;
+export function offerHandlers(member: MemberContext) {
+  const { openHome } = member;
   return {
     'requirement.open': async (query, { isCommand, signal }) => {
       if (isCommand) {
-        requireUpgraded(participant);
+        requireUpgraded(openHome);
         // Read the chain first, so a command fails while offline instead of listing outdated requests.
-        await participant.trade.timeSeconds();
-        await removeCopies(participant, signal);
+        await openHome.trade.timeSeconds();
+        await removeCopies(openHome, signal);
       }
-      return tradesByVersion2(participant) ? openRequests(member, query) : { items: [], total: 0, open: 0 };
+      return tradesByVersion2(openHome) ? openRequests(member, query) : { items: [], total: 0, open: 0 };
     },
     'requirement.matches': (query) => requestMatches(member, query),
     'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
       if (isCommand) {
-        for (const datasetId of datasetIds) await requireDataset(participant, datasetId as Hex);
-        await participant.trade.timeSeconds();
+        for (const datasetId of datasetIds) await requireDataset(openHome, datasetId as Hex);
+        await openHome.trade.timeSeconds();
       }
       return wantedCounts(member, datasetIds);
     },
     'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
-      requireUpgraded(participant);
-      const published = await requirePublishedRequest(participant, requestId as Hex);
-      const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
-      const trial = await tryRequest(participant, published, table.datasetId, columns ?? undefined, part);
+      requireUpgraded(openHome);
+      const published = await requirePublishedRequest(openHome, requestId as Hex);
+      const table = await tableOfDataset(openHome, datasetId as Hex, watchFor(caller, 'check'));
+      const trial = await tryRequest(openHome, published, table.datasetId, columns ?? undefined, part);
       return { ...trialView(trial.slots, trial.columns), words: published.requirement };
     },
     'offer.contents': (query) => {
-      requireUpgraded(participant);
-      return offerContents(participant, query);
+      requireUpgraded(openHome);
+      return offerContents(openHome, query);
     },
     'offer.make': (query, caller) => makeOffer(member, query, { ...caller, acceptUnsealed: query.acceptUnsealed }),
     'offer.continue': async ({ offerId, acceptUnsealed }, caller) => {
-      await requireSale(participant, offerId);
+      await requireSale(openHome, offerId);
       return continueOffer(member, offerId, { ...caller, acceptUnsealed });
     },
   } satisfies Partial<Handlers>;
 }
 
-async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
-  const { participant } = member;
+async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
+  const { openHome } = member;
   const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
-  requireUpgraded(participant);
+  requireUpgraded(openHome);
   // Start the prover's process now, so it loads on another core while the offer is checked.
-  if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
-  const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
+  if (caller.isCommand) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
+  const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
   const choices = { ...accepted, columns: columns ?? undefined };
   // Whether the offer may record the dataset on the chain. In the app, the user has been shown that it will.
   // A script must ask for it, with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const hasPreview = query.preview !== undefined;
-  if (part !== undefined && hasSeals(participant)) {
-    const { existing, planned } = await offeredData(participant, requestId as Hex, source, { ...choices, part });
+  if (part !== undefined && hasSeals(openHome)) {
+    const { existing, planned } = await offeredData(openHome, requestId as Hex, source, { ...choices, part });
     if (existing === undefined) await requireAgreement(member, acceptUnsealed, [planned.footprint]);
     else await requireAgreementFor(member, acceptUnsealed, existing, hasPreview);
   } else if (records || hasPreview) await requireAgreementFor(member, acceptUnsealed, source, hasPreview);
@@ -84,23 +84,23 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
   const { work, positions } =
     part === undefined
       ? { work: source, positions: choices.columns }
-      : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
+      : await partForOffer(openHome, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
 
   // Refuse to change the preview while the offer's job is running.
   // The job would overwrite the new draft, and send the preview that the owner no longer wants.
-  const known = await loadActiveSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
+  const known = await loadActiveSale(openHome, tradeOfferId(requestId as Hex, work.datasetId).toString());
   if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
     throw otherPreviewError(known);
 
-  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
+  const { offerId } = await draftSale(openHome, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');
-  const deposit = String(depositOf((await requirePublishedRequest(participant, requestId as Hex)).request));
+  const deposit = String(depositOf((await requirePublishedRequest(openHome, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
   return continueOffer(member, offerId, caller);
 }
 
-async function continueOffer(member: Member, offerId: string, caller: Caller): Promise<OfferView> {
+async function continueOffer(member: MemberContext, offerId: string, caller: Caller): Promise<OfferView> {
   const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
   // Show the offer in the app now, because its first proof can take a long time.
   member.changed('offers');

@@ -43,7 +43,7 @@ const byName = new Intl.Collator().compare;
 const matchers = new WeakMap<LocalHome, Matcher>();
 
 export class Matcher {
-  readonly #participant: LocalHome;
+  readonly #openHome: LocalHome;
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
   readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
@@ -53,14 +53,14 @@ export class Matcher {
   readonly #candidates = memoized<readonly Candidate[]>();
 
   /** Returns the one matcher of an open home. */
-  static of(participant: LocalHome): Matcher {
-    const matcher = matchers.get(participant) ?? new Matcher(participant);
-    matchers.set(participant, matcher);
+  static of(openHome: LocalHome): Matcher {
+    const matcher = matchers.get(openHome) ?? new Matcher(openHome);
+    matchers.set(openHome, matcher);
     return matcher;
   }
 
-  constructor(participant: LocalHome) {
-    this.#participant = participant;
+  constructor(openHome: LocalHome) {
+    this.#openHome = openHome;
   }
 
   /**
@@ -69,8 +69,8 @@ export class Matcher {
    * partner. Parts that were cut for offers are skipped too, because their source datasets are listed.
    */
   async candidates(): Promise<readonly Candidate[]> {
-    const works = await datasets(this.#participant);
-    const parts = await knownParts(this.#participant);
+    const works = await datasets(this.#openHome);
+    const parts = await knownParts(this.#openHome);
     const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
     const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
     const unread = works.filter(
@@ -79,7 +79,7 @@ export class Matcher {
     const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
     const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
 
-    return this.#candidates(this.#participant, [works, left, this.#indexes.size], async () => {
+    return this.#candidates(this.#openHome, [works, left, this.#indexes.size], async () => {
       const reasonOf = new Map(left);
       return works
         .filter(({ archived }) => !archived)
@@ -104,14 +104,14 @@ export class Matcher {
     for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
       const match = matchers.get(headings) ?? matcherOf(requirement, columns);
       matchers.set(headings, match);
-      const place = matches.push(match(columns)) - 1;
-      if (matches[place]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
+      const tableIndex = matches.push(match(columns)) - 1;
+      if (matches[tableIndex]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
       const tryPart = async () => {
-        const part = await matchOfPart(this.#participant, datasetId, columns, requirement).catch((error: unknown) => {
+        const part = await matchOfPart(this.#openHome, datasetId, columns, requirement).catch((error: unknown) => {
           // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
           if (!isAppError(error)) throw error;
         });
-        if (part && part.verdict !== 'fails' && part.verdict !== 'no-column') matches[place] = { ...part, onlyAsPart: true };
+        if (part && part.verdict !== 'fails' && part.verdict !== 'no-column') matches[tableIndex] = { ...part, onlyAsPart: true };
       };
       tries.push(mutex(tryPart));
     }
@@ -126,7 +126,7 @@ export class Matcher {
 
   /** Caches {@link readKnownColumns}. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
-    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#participant, work);
+    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#openHome, work);
     this.#columns.set(work.datasetId, known);
     known.catch(() => this.#columns.delete(work.datasetId));
     return known;
@@ -135,7 +135,7 @@ export class Matcher {
   /** Reads a dataset's columns into `#tables`. If the dataset has no usable table but should still be listed, returns the reason. */
   async #read(work: DatasetWork): Promise<'unchecked' | 'unreadable' | undefined> {
     const { datasetId, version } = work;
-    const { tables, documents } = this.#participant;
+    const { tables, documents } = this.#openHome;
     if (!holdsTable((await tables).ownFolder(datasetId)))
       return version !== 2 && !(await hasDocument(documents, renewedDocument(datasetId))) ? 'unchecked' : undefined;
     // One damaged dataset must not hide all requests, so this does not throw. A dry run of that dataset shows the error.

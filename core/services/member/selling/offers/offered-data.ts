@@ -9,7 +9,7 @@ import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { Watch } from '../../../../sharing/watch.ts';
 import { existingPart, makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';
@@ -36,21 +36,21 @@ interface OfferedData {
  * @throws AppError `OFFER_NOT_MET` if a requested column is missing, `PART_INVALID`, `PART_EMPTY`
  */
 export async function offeredData(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   requestId: Hex,
   source: DatasetWork,
   { columns: chosen, part }: OfferedChoice,
 ): Promise<OfferedData> {
-  const { requirement } = await requirePublishedRequest(participant, requestId);
-  const { columns } = await (await participant.tables).document(source.datasetId);
+  const { requirement } = await requirePublishedRequest(openHome, requestId);
+  const { columns } = await (await openHome.tables).document(source.datasetId);
   const found = chosen ?? columnsAsked(requirement, columns);
   const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);
   if (asked.some((position) => position >= columns.length)) throw notMetError();
   const cut = part === undefined ? {} : askedCut(requirement, columns, asked, part);
-  const planned = await planPart(participant, source, cut, part === undefined || part.original);
+  const planned = await planPart(openHome, source, cut, part === undefined || part.original);
   return {
     planned,
-    existing: planned.isWhole ? source : await existingPart(participant, planned),
+    existing: planned.isWhole ? source : await existingPart(openHome, planned),
     asked,
     positions: asked.map((position) => planned.plan.columns.findIndex((column) => column.source === position)),
   };
@@ -62,15 +62,15 @@ export async function offeredData(
  * @throws the errors of {@link offeredData} and {@link requireOfferable}
  */
 export async function partForOffer(
-  participant: Participant,
+  openHome: OpenHome,
   requestId: Hex,
   source: DatasetWork,
   choices: OfferedChoice & OfferChoices,
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
-  const { planned, existing, positions } = await offeredData(participant, requestId, source, choices);
+  const { planned, existing, positions } = await offeredData(openHome, requestId, source, choices);
   const offered = { datasetId: existing?.datasetId ?? null, footprint: planned.footprint };
   if (existing?.state !== 'ready')
-    await requireOfferable(participant, await requirePublishedRequest(participant, requestId), source, choices, offered);
-  return { work: existing ?? (await makePart(participant, planned, { forOffer: true }, watch)).work, positions };
+    await requireOfferable(openHome, await requirePublishedRequest(openHome, requestId), source, choices, offered);
+  return { work: existing ?? (await makePart(openHome, planned, { forOffer: true }, watch)).work, positions };
 }

@@ -34,11 +34,11 @@ import { advance } from '../../../../sharing/workflow.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { proveReadings, requireReadyDataset } from '../../data/datasets/tables.ts';
-import { leaveTerms, termsOfDataset } from '../../data/terms-of-use.ts';
-import type { Participant } from '../../home/participant.ts';
+import { termsOfDataset, uploadTerms } from '../../data/terms-of-use.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
-import { claimOf, isDraftUsable, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
+import { claimOf, isDraftUsable, requirePreviewNodes, uploadPreview } from '../../market/previews/previews.ts';
 import { type KnownRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
 import { breaksShare } from '../listings/partners.ts';
@@ -60,16 +60,16 @@ export interface Trial {
  * With `part`, it checks only the columns and the time range that the request asks for.
  */
 export async function tryRequest(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   { requirement }: KnownRequest,
   datasetId: Hex,
   chosen?: readonly (number | null)[],
   part?: PartChoice,
 ): Promise<Trial> {
-  const dataset = await requireDataset(participant, datasetId);
-  const { columns } = await (await participant.tables).document(datasetId);
+  const dataset = await requireDataset(openHome, datasetId);
+  const { columns } = await (await openHome.tables).document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
-  const known = await (part ? askedFacts(participant, datasetId, requirement, positions, part) : readKnownColumns(participant, dataset));
+  const known = await (part ? askedFacts(openHome, datasetId, requirement, positions, part) : readKnownColumns(openHome, dataset));
   const slots = tryColumns(requirement, known, positions);
   return { holds: isMet(slots), slots, columns };
 }
@@ -94,7 +94,7 @@ export interface OfferChoices {
  * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`
  */
 export async function requireOfferable(
-  participant: Participant,
+  openHome: OpenHome,
   published: KnownRequest,
   { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
@@ -102,18 +102,18 @@ export async function requireOfferable(
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request, requirement } = published;
-  requireCurrentJudges(participant.network, request.market);
+  requireCurrentJudges(openHome.network, request.market);
   // Skip the check of the owner's confirmed name if the request orders a listing.
   // That buyer has already chosen the owner, and must not be able to cause an error on the listing.
-  if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
+  if (requirement.named && choices.listed === undefined) await requireOwnName(openHome, owner);
 
   // Offline, the checks of the enrolment and of exclusive trades are skipped. Both are repeated when the offer is sent.
-  await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
-  const { slots } = await tryRequest(participant, published, datasetId, columns, part);
+  await whileOnline(() => openHome.membership.requireLive(pseudonymIndex, 'owner'), undefined);
+  const { slots } = await tryRequest(openHome, published, datasetId, columns, part);
   if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive && !choices.listed?.skipsOverlaps)
-    await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
-  if (choices.preview !== undefined) await requirePreviewNodes(participant, request.market);
+    await whileOnline(() => requireFree(openHome, request, offered, acceptOverlap), undefined);
+  if (choices.preview !== undefined) await requirePreviewNodes(openHome, request.market);
   return slots.map(({ position }) => position as number);
 }
 
@@ -132,26 +132,26 @@ export async function loadActiveSale({ documents }: LocalHome, offerId: string):
 }
 
 /** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
-export async function draftSale(participant: Participant, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
-  const { documents } = participant;
-  const dataset = await (choices.records ? requireDataset : requireReadyDataset)(participant, datasetId);
+export async function draftSale(openHome: OpenHome, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
+  const { documents } = openHome;
+  const dataset = await (choices.records ? requireDataset : requireReadyDataset)(openHome, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const { preview, listed, acceptOverlap } = choices;
-  const known = await loadActiveSale(participant, offerId);
-  if (known !== undefined && (await isDraftUsable(participant, known, preview))) {
+  const known = await loadActiveSale(openHome, offerId);
+  if (known !== undefined && (await isDraftUsable(openHome, known, preview))) {
     if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
     const confirmed: SaleWork = { ...known, acceptsOverlap: true };
     await documents.save(saleDocument(offerId), confirmed);
     return confirmed;
   }
 
-  const published = await requirePublishedRequest(participant, requestId);
+  const published = await requirePublishedRequest(openHome, requestId);
   const { request, requirement } = published;
   requireSealKept(dataset, request, listed);
-  const footprint = await lineageOf(participant, datasetId);
-  const positions = await requireOfferable(participant, published, dataset, choices, { datasetId, footprint });
+  const footprint = await lineageOf(openHome, datasetId);
+  const positions = await requireOfferable(openHome, published, dataset, choices, { datasetId, footprint });
   // A proof compares texts by their short hashes. After a collision, the proof would be valid, but the judge would blame the owner.
-  if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
+  if (await (await openHome.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
       what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
       consequence: 'Nothing was offered. You would have lost your deposit.',
@@ -174,8 +174,8 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   return work;
 }
 
-export function sales(participant: LocalHome): Promise<SaleWork[]> {
-  return participant.records(saleDocument);
+export function sales(openHome: LocalHome): Promise<SaleWork[]> {
+  return openHome.records(saleDocument);
 }
 
 /** @throws AppError `OFFER_UNKNOWN` */
@@ -191,31 +191,31 @@ export async function requireSale({ documents }: LocalHome, offerId: string): Pr
  * Advances an offer through its steps: prove the conditions, make the re-encryption key, collect the storage nodes' promises to deliver,
  * and submit. If the offer has expired, the function settles it, which ends the offer on the chain.
  */
-export async function advanceSale(participant: TradingHome, offerId: string, watch: Watch = {}): Promise<SaleWork> {
-  const work = await requireSale(participant, offerId);
-  const dataset = await requireReadyDataset(participant, work.datasetId);
-  const tables = await participant.tables;
-  const published = await requirePublishedRequest(participant, work.requestId);
+export async function advanceSale(openHome: TradingHome, offerId: string, watch: Watch = {}): Promise<SaleWork> {
+  const work = await requireSale(openHome, offerId);
+  const dataset = await requireReadyDataset(openHome, work.datasetId);
+  const tables = await openHome.tables;
+  const published = await requirePublishedRequest(openHome, work.requestId);
   const { request } = published;
-  const tools = tradeTools(participant, watch, request.market);
-  const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
+  const tools = tradeTools(openHome, watch, request.market);
+  const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(openHome, tools.outbox, request, work) };
   const machine = saleMachine(guarded, {
     dataset,
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => {
       requireSealKept(dataset, request, work.listed);
-      return proveMapping(participant, work, published, await tables.commitment(dataset), watch);
+      return proveMapping(openHome, work, published, await tables.commitment(dataset), watch);
     },
-    leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
-    leavePreview: (words) => leavePreview(participant, work, request, words),
+    leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
+    leavePreview: (description) => uploadPreview(openHome, work, request, description),
     requireStillWanted: async () => {
-      if (await breaksShare(participant, work)) throw shareOver();
+      if (await breaksShare(openHome, work)) throw shareOver();
       watch.signal?.throwIfAborted();
     },
     proveReadings: async ({ positions }) => {
       requireSealKept(dataset, request, work.listed);
-      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
+      if (request.everyReading) await proveReadings(openHome, work.datasetId, watch, positions, request.market);
     },
   });
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
@@ -231,15 +231,15 @@ function shareOver(): AppError {
 
 /** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
 export async function sendSale(
-  participant: TradingHome,
+  openHome: TradingHome,
   requestId: Hex,
   datasetId: Hex,
   positions: readonly number[],
   statement: ProvedStatement,
 ): Promise<SaleWork> {
-  const dataset = await requireReadyDataset(participant, datasetId);
-  const { request } = await requirePublishedRequest(participant, requestId);
-  const tables = await participant.tables;
+  const dataset = await requireReadyDataset(openHome, datasetId);
+  const { request } = await requirePublishedRequest(openHome, requestId);
+  const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   const words = JSON.stringify(columnMappingOf(columns, positions));
 
@@ -256,11 +256,11 @@ export async function sendSale(
     leavePreview: async () => undefined,
     requireStillWanted: async () => undefined,
   };
-  return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
+  return advance(saleMachine(tradeTools(openHome, {}, request.market), ports), work);
 }
 
 async function proveMapping(
-  participant: TradingHome,
+  openHome: TradingHome,
   work: SaleWork,
   { request, requirement }: KnownRequest,
   commitment: Commitment,
@@ -268,49 +268,49 @@ async function proveMapping(
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
   onProgress?.({ step: 'prove', done: 0, total: 1 });
   const { datasetId, offerId, positions, listed } = work;
-  const key = provingKeyOf(tradeTools(participant, {}, request.market), 'requirement');
-  const { columns } = await (await participant.tables).document(datasetId);
+  const key = provingKeyOf(tradeTools(openHome, {}, request.market), 'requirement');
+  const { columns } = await (await openHome.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
 
   const words = await (listed?.seal
-    ? describeSealedOffer(participant, work, request, columnMappingOf(columns, positions))
-    : describeOffer(participant, work, request, columns));
+    ? describeSealedOffer(openHome, work, request, columnMappingOf(columns, positions))
+    : describeOffer(openHome, work, request, columns));
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
       what: 'The titles of the chosen columns are too long for the market.',
       consequence: 'Nothing was offered.',
       remedy: 'Import the file again with shorter titles.',
     });
-  return { statement: await proveStatement(participant.prover, 'requirement', statement, { signal, key }), words };
+  return { statement: await proveStatement(openHome.prover, 'requirement', statement, { signal, key }), words };
 }
 
-async function describeOffer(participant: TradingHome, work: SaleWork, request: TradeRequest, columns: readonly Column[]) {
+async function describeOffer(openHome: TradingHome, work: SaleWork, request: TradeRequest, columns: readonly Column[]) {
   const { datasetId, positions, preview, listed } = work;
   return describedOffer(columnMappingOf(columns, positions), {
     ...statedPrice(request),
-    terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
-    extent: await (await participant.tables).extent(datasetId),
+    terms: listed ? listed.terms : await termsOfDataset(openHome, datasetId),
+    extent: await (await openHome.tables).extent(datasetId),
     rounding: roundingOf(columns),
-    outliers: statedOutliers((await lineageOf(participant, datasetId)).outliers, positions),
-    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
+    outliers: statedOutliers((await lineageOf(openHome, datasetId)).outliers, positions),
+    ...(preview && { preview: await claimOf(openHome, datasetId, preview) }),
     ...(listed?.delivery && { delivery: listed.delivery }),
   });
 }
 
 /** Takes back an offer that nobody bought. `resume` advances the offer's workflow. */
 export async function takeBack(
-  participant: TradingHome,
+  openHome: TradingHome,
   offerId: string,
-  resume: () => Promise<unknown> = () => advanceSale(participant, offerId),
+  resume: () => Promise<unknown> = () => advanceSale(openHome, offerId),
 ): Promise<void> {
-  const work = await requireSale(participant, offerId);
-  const { account } = participant.keysOf(work.pseudonymIndex);
-  const { request } = await requirePublishedRequest(participant, work.requestId);
+  const work = await requireSale(openHome, offerId);
+  const { account } = openHome.keysOf(work.pseudonymIndex);
+  const { request } = await requirePublishedRequest(openHome, work.requestId);
   // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
   // Otherwise the final `resume` below would publish the offer again.
-  if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open') await resume();
+  if (work.state === 'granted' && (await openHome.trade.offer(BigInt(offerId)))?.state === 'open') await resume();
   const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
-  await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, call);
+  await tradeTools(openHome, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, call);
   await resume();
 }

@@ -13,13 +13,13 @@ import { memoized, revisionsOf } from '../../home/memo.ts';
 import {
   type CheckedRequest,
   checkedOpen,
-  checkedWords,
   type KnownRequest,
   requirePublishedRequest,
+  verifiedRequirement,
 } from '../../market/requests/published-requests.ts';
 import { copiedRequests } from '../../market/requests/request-copies.ts';
 import { publishedRequestView, timeNow } from '../../market/requests/views.ts';
-import { isOwn, type Member, whileOnline } from '../../work/member.ts';
+import { isOwn, type MemberContext, whileOnline } from '../../work/member.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';
 import { type Candidate, type DatasetMatch, Matcher } from './matcher.ts';
 
@@ -35,10 +35,10 @@ interface MatchContext {
 
 /** How long a ranking is cached at most. It must expire, because the chain emits no event when an exclusive sale ends. */
 const RANKING_SECONDS = 600n;
-const opens = memoized<Open>();
+const openRequestsCache = memoized<Open>();
 const rankings = { all: memoized<readonly Row[]>(), ofDataset: memoized<readonly Row[]>() };
 
-export async function openRequests(member: Member, query: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
+export async function openRequests(member: MemberContext, query: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
   const { search, filter, unranked } = query;
   const now = await timeNow(member);
   const open = await openAt(member, now);
@@ -62,10 +62,13 @@ export async function openRequests(member: Member, query: RequestOf<'requirement
 }
 
 /** Lists the user's datasets, the best match for the request first. */
-export async function requestMatches(member: Member, query: RequestOf<'requirement.matches'>): Promise<ResponseOf<'requirement.matches'>> {
-  const known = await requirePublishedRequest(member.participant, query.requestId as Hex);
+export async function requestMatches(
+  member: MemberContext,
+  query: RequestOf<'requirement.matches'>,
+): Promise<ResponseOf<'requirement.matches'>> {
+  const known = await requirePublishedRequest(member.openHome, query.requestId as Hex);
   const context = await matchContext(member, await timeNow(member), query.datasetId as Hex | undefined);
-  const matchOf = await Matcher.of(member.participant).matches(known);
+  const matchOf = await Matcher.of(member.openHome).matches(known);
   const candidates = isOwn(member, known.request.buyer) ? [] : context.candidates;
   const views = candidates.map((candidate) => candidateView(candidate, matchOf(candidate), known, context));
   views.sort((left, right) => rankOf(left.verdict) - rankOf(right.verdict));
@@ -73,7 +76,7 @@ export async function requestMatches(member: Member, query: RequestOf<'requireme
 }
 
 /** Counts, for each dataset, the open requests that it could be offered for. */
-export async function wantedCounts(member: Member, datasetIds: readonly string[]): Promise<number[]> {
+export async function wantedCounts(member: MemberContext, datasetIds: readonly string[]): Promise<number[]> {
   const now = await timeNow(member);
   const others = (await openAt(member, now)).filter(({ request }) => !isOwn(member, request.buyer));
   if (others.length === 0) return datasetIds.map(() => 0);
@@ -83,7 +86,7 @@ export async function wantedCounts(member: Member, datasetIds: readonly string[]
   const counted = candidates.filter(({ datasetId }) => counts.has(datasetId));
   for (const { request, requirement } of others) {
     if (requirement === null) continue;
-    const matchOf = await Matcher.of(member.participant).matches({ request, requirement });
+    const matchOf = await Matcher.of(member.openHome).matches({ request, requirement });
     for (const candidate of counted) {
       const { datasetId } = candidate;
       if (isOfferable(request, datasetId, uses.verdictOf({ request, requirement }, datasetId, matchOf(candidate), now).verdict, uses))
@@ -94,46 +97,46 @@ export async function wantedCounts(member: Member, datasetIds: readonly string[]
 }
 
 /** Returns the user's best dataset that could be offered for the request, or null. */
-export async function bestMatch(member: Member, known: KnownRequest): Promise<MatchView | null> {
+export async function bestMatch(member: MemberContext, known: KnownRequest): Promise<MatchView | null> {
   return (await rowOf(member, known, await matchContext(member, await timeNow(member)))).best;
 }
 
 /** Returns the requests that accept offers, oldest first. Returns the same array until one of them changes. */
-async function openAt({ participant }: Member, now: bigint): Promise<Open> {
-  const { index, network } = participant;
+async function openAt({ openHome }: MemberContext, now: bigint): Promise<Open> {
+  const { index, network } = openHome;
   const markets = network.markets.flatMap(({ address }) => (isEarlierMarket(network, address) ? [] : address));
   const filter = { openAt: now, markets };
   // The count is part of the cache key, because the chain emits no event when a request expires.
   const counted = await whileOnline(() => index.requests(filter, { limit: 0 }), null);
   if (counted !== null)
-    return opens(participant, [revisionsOf(participant).all, counted.total], async () => {
+    return openRequestsCache(openHome, [revisionsOf(openHome).all, counted.total], async () => {
       const { items } = await index.requests(filter);
       // Omit requests that order a specific listing. That listing's owner answers them, so other owners would lock a deposit in vain.
       const { orderIn } = await import('../../../../sharing/listings/order.ts');
-      return checkedOpen(participant, items.filter(({ words }) => orderIn(words) === null).reverse());
+      return checkedOpen(openHome, items.filter(({ words }) => orderIn(words) === null).reverse());
     });
-  const copies = (await copiedRequests(participant)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
-  return Promise.all(copies.map(async (request) => ({ request, requirement: await checkedWords(request) })));
+  const copies = (await copiedRequests(openHome)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
+  return Promise.all(copies.map(async (request) => ({ request, requirement: await verifiedRequirement(request) })));
 }
 
-async function matchContext({ participant }: Member, now: bigint, only?: Hex): Promise<MatchContext> {
-  const all = await Matcher.of(participant).candidates();
+async function matchContext({ openHome }: MemberContext, now: bigint, only?: Hex): Promise<MatchContext> {
+  const all = await Matcher.of(openHome).candidates();
   const candidates = only === undefined ? all : all.filter(({ datasetId }) => datasetId === only);
-  return { candidates, uses: await loadDatasetUses(participant), now };
+  return { candidates, uses: await loadDatasetUses(openHome), now };
 }
 
 /** Sorts the requests by fit, and then by deadline. Omits requests whose description does not match their hash on the chain. */
-async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Promise<readonly Row[]> {
+async function ranking(member: MemberContext, open: Open, now: bigint, only?: Hex): Promise<readonly Row[]> {
   if (open.length === 0) return [];
   const context = await matchContext(member, now, only);
   const inputs = [open, context.candidates, context.uses, now / RANKING_SECONDS, only];
-  return rankings[only === undefined ? 'all' : 'ofDataset'](member.participant, inputs, async () => {
-    Matcher.of(member.participant).retainOnly(new Set(open.map(({ request }) => request.requestId)));
+  return rankings[only === undefined ? 'all' : 'ofDataset'](member.openHome, inputs, async () => {
+    Matcher.of(member.openHome).retainOnly(new Set(open.map(({ request }) => request.requestId)));
     const rows: Row[] = [];
     for (const { request, requirement } of open)
       if (requirement !== null) rows.push({ request, requirement, ...(await rowOf(member, { request, requirement }, context, only)) });
-    const placeOf = ({ fit }: Row) => fits.indexOf(fit === 'offered' ? 'no' : fit);
-    return rows.sort((left, right) => placeOf(left) - placeOf(right) || Number(left.request.deadline - right.request.deadline));
+    const fitRank = ({ fit }: Row) => fits.indexOf(fit === 'offered' ? 'no' : fit);
+    return rows.sort((left, right) => fitRank(left) - fitRank(right) || Number(left.request.deadline - right.request.deadline));
   });
 }
 
@@ -141,11 +144,11 @@ async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Pro
  * Finds the user's best dataset for a request, and how well it fits.
  * With `only`, `best` is the match of that dataset, even if it cannot be offered.
  */
-async function rowOf(member: Member, known: KnownRequest, context: MatchContext, only?: Hex) {
+async function rowOf(member: MemberContext, known: KnownRequest, context: MatchContext, only?: Hex) {
   const { candidates, uses } = context;
   const { request } = known;
   if (isOwn(member, request.buyer)) return { fit: 'no', best: null, isOffered: false } as const;
-  const matchOf = await Matcher.of(member.participant).matches(known);
+  const matchOf = await Matcher.of(member.openHome).matches(known);
   const isOffered = uses.hasOffer(request.requestId, only);
 
   let best: MatchView | undefined;

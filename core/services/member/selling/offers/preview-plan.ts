@@ -15,27 +15,27 @@ import { overlapFinder } from '../../data/datasets/overlaps.ts';
 import { planPart } from '../../data/datasets/parts.ts';
 import { hasBacklog } from '../../data/datasets/restore-backlog.ts';
 import { tableOfDataset } from '../../data/datasets/tables.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetsPreviewed, levelsSent, ownPreview, plannedPreview } from '../../market/previews/previews.ts';
-import { joinPreviews, ownPreviewView, type PlacedPreview } from '../../market/previews/views.ts';
+import { joinPreviews, ownPreviewView, type PreviewWithSources } from '../../market/previews/views.ts';
 
 type Plan = ResponseOf<'offer.planPreview'>;
 
 /** The most earlier previews that are combined, because each one needs a read of its table. */
 const EARLIER_MAX = 10;
 
-export async function planPreview(participant: Participant, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
-  const source = await tableOfDataset(participant, datasetId as Hex);
-  const { footprint } = await planPart(participant, source, cut);
-  const preview = ownPreviewView(await plannedPreview(participant, source.datasetId, cut, level));
+export async function planPreview(openHome: OpenHome, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
+  const source = await tableOfDataset(openHome, datasetId as Hex);
+  const { footprint } = await planPart(openHome, source, cut);
+  const preview = ownPreviewView(await plannedPreview(openHome, source.datasetId, cut, level));
 
-  const sent = await overlappingPreviews(participant, footprint);
-  const names = new Map((await datasetOverview(participant)).newestFirst.map((work) => [work.datasetId, work.name]));
+  const sent = await overlappingPreviews(openHome, footprint);
+  const names = new Map((await datasetOverview(openHome)).newestFirst.map((work) => [work.datasetId, work.name]));
   const existing = [...names.keys()].flatMap((id) => sent.filter((each) => each.datasetId === id)).slice(0, EARLIER_MAX);
-  const others: (PlacedPreview & { readonly name: string })[] = [];
+  const others: (PreviewWithSources & { readonly name: string })[] = [];
   for (const each of existing) {
-    const other = ownPreviewView(await ownPreview(participant, each.datasetId, each.level));
+    const other = ownPreviewView(await ownPreview(openHome, each.datasetId, each.level));
     if (!isSame(other, preview)) others.push({ preview: other, sources: each.sources, name: names.get(each.datasetId) ?? '' });
   }
 
@@ -49,7 +49,7 @@ function isSame(left: PreviewView, right: PreviewView): boolean {
   return JSON.stringify(left) === JSON.stringify(right);
 }
 
-interface SentPreview extends Pick<PlacedPreview, 'sources'> {
+interface SentPreview extends Pick<PreviewWithSources, 'sources'> {
   readonly datasetId: Hex;
   readonly level: PreviewLevel;
 }
@@ -58,16 +58,16 @@ interface SentPreview extends Pick<PlacedPreview, 'sources'> {
  * Lists the sent previews that have a column in common with these readings, and may overlap them in time.
  * Previews of deleted datasets count too.
  */
-async function overlappingPreviews(participant: LocalHome, footprint: Footprint): Promise<SentPreview[]> {
-  const { yes, unknown } = (await overlapFinder(participant, await datasetsPreviewed(participant)))(footprint);
-  const known = await lineages(participant);
-  const isRestoring = await hasBacklog(participant.documents);
+async function overlappingPreviews(openHome: LocalHome, footprint: Footprint): Promise<SentPreview[]> {
+  const { yes, unknown } = (await overlapFinder(openHome, await datasetsPreviewed(openHome)))(footprint);
+  const known = await lineages(openHome);
+  const isRestoring = await hasBacklog(openHome.documents);
   const sent: SentPreview[] = [];
   for (const datasetId of [...yes, ...unknown]) {
     const sources = known.get(datasetId)?.columns ?? [];
     const isPending = isRestoring && !known.has(datasetId);
     if (isPending || sources.some((title) => title !== null && footprint.columns.includes(title)))
-      for (const level of await levelsSent(participant, datasetId)) sent.push({ datasetId, level, sources });
+      for (const level of await levelsSent(openHome, datasetId)) sent.push({ datasetId, level, sources });
   }
   return sent;
 }

@@ -18,8 +18,8 @@ import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /** Returns the columns of a whole dataset, each with the statistics (facts) that can be proved about it. */
-export async function readKnownColumns(participant: LocalHome, work: DatasetWork): Promise<KnownColumn[]> {
-  const tables = await participant.tables;
+export async function readKnownColumns(openHome: LocalHome, work: DatasetWork): Promise<KnownColumn[]> {
+  const tables = await openHome.tables;
   const { columns } = await tables.document(work.datasetId);
   const facts = await tables.facts(work);
   return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
@@ -46,13 +46,13 @@ export function askedCut(requirement: Requirement, columns: readonly Column[], a
  * @throws AppError `PART_INVALID`, `PART_EMPTY`
  */
 export async function askedFacts(
-  participant: LocalHome,
+  openHome: LocalHome,
   datasetId: Hex,
   requirement: Requirement,
   positions: readonly (number | null)[],
   part: PartChoice,
 ): Promise<KnownColumn[]> {
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   const asked = positions.filter((position): position is number => position !== null && position < columns.length);
   const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
@@ -65,12 +65,12 @@ export async function askedFacts(
 
 /** Matches the rows within the requested time range, reading only the columns that could fit. Throws like {@link askedFacts}. */
 export async function matchOfPart(
-  participant: LocalHome,
+  openHome: LocalHome,
   datasetId: Hex,
   columns: readonly Column[],
   requirement: Requirement,
 ): Promise<Match> {
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const period = askedPeriod(requirement);
   const named = columnsAsked(requirement, columns);
   const unnamed = encodeSlots(requirement).filter((_, slot) => named[slot] === null);

@@ -7,7 +7,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ColumnMapping } from '../../../../proofs/conditions/column-mapping.ts';
-import { publishedWords } from '../../../../proofs/conditions/words.ts';
+import { serializeForPublishing } from '../../../../proofs/conditions/words.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { innerKeyOf, offerInnerKey } from '../../../../sharing/seal/keys.ts';
@@ -59,5 +59,5 @@ export async function describeSealedOffer(
   const { terms, delivery } = listed;
   const innerKey = innerKeyOf(keysOf(pseudonymIndex).account, datasetId);
   const seal = await offerInnerKey(random, listed.seal.partnerKey, BigInt(offerId), innerKey);
-  return publishedWords({ ...mapping, ...statedPrice(request), terms, ...(delivery && { delivery }), seal });
+  return serializeForPublishing({ ...mapping, ...statedPrice(request), terms, ...(delivery && { delivery }), seal });
 }

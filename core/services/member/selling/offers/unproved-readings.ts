@@ -29,12 +29,12 @@ interface Offered {
  * Estimates how many seconds this computer needs to prove an offer's readings.
  * While the chain is unreachable, no column counts as already proved.
  */
-export async function provingSecondsFor(participant: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
+export async function provingSecondsFor(openHome: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
   if (!request.everyReading) return 0;
   const { datasetId, rows, columns, positions } = offered;
-  const dataset = datasetId === null ? undefined : await requireDataset(participant, datasetId);
-  const commitment = dataset?.state === 'ready' ? await (await participant.tables).commitment(dataset) : undefined;
-  const { trade } = tradeTools(participant, {}, request.market);
+  const dataset = datasetId === null ? undefined : await requireDataset(openHome, datasetId);
+  const commitment = dataset?.state === 'ready' ? await (await openHome.tables).commitment(dataset) : undefined;
+  const { trade } = tradeTools(openHome, {}, request.market);
   let unproved = 0;
   for (const position of new Set(positions)) {
     const content = commitment?.columns[position]?.content;
@@ -46,7 +46,7 @@ export async function provingSecondsFor(participant: TradingHome, request: Trade
 
 /** Lists the datasets whose readings a job is proving or will prove. An entry without `positions` covers all columns. */
 export async function readingsBeingProved(
-  participant: ReadingHome,
+  openHome: ReadingHome,
   agenda: Agenda,
 ): Promise<{ readonly dataset: ReadyDataset; readonly positions?: readonly number[] }[]> {
   const jobs = agenda.views().flatMap(({ entry, state }) => (entry.paused || state === 'failed' ? [] : entry));
@@ -54,11 +54,11 @@ export async function readingsBeingProved(
     kind === 'dataset' && decided.prove ? { datasetId: id } : [],
   );
   const offerIds = new Set(jobs.flatMap(({ kind, id }) => (kind === 'offer' ? id : [])));
-  for (const { offerId, state, requestId, datasetId, positions } of await sales(participant)) {
+  for (const { offerId, state, requestId, datasetId, positions } of await sales(openHome)) {
     if (!offerIds.has(offerId) || state === 'offered' || state === 'ended') continue;
-    if ((await requirePublishedRequest(participant, requestId)).request.everyReading) wanted.push({ datasetId, positions });
+    if ((await requirePublishedRequest(openHome, requestId)).request.everyReading) wanted.push({ datasetId, positions });
   }
-  const all = await datasets(participant);
+  const all = await datasets(openHome);
   return wanted.flatMap(({ datasetId, ...columns }) => {
     const dataset = all.find((work) => work.datasetId === datasetId);
     // Omit sealed (end-to-end encrypted) datasets.

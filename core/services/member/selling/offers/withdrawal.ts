@@ -7,39 +7,39 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
-import { bring } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { sales } from './offers.ts';
 
 export const isDraft = ({ state }: SaleWork): boolean => state !== 'offered' && state !== 'ended';
 
-export async function unendedSales(participant: LocalHome, datasetId: Hex): Promise<SaleWork[]> {
-  return (await sales(participant)).filter((sale) => sale.datasetId === datasetId && sale.state !== 'ended');
+export async function unendedSales(openHome: LocalHome, datasetId: Hex): Promise<SaleWork[]> {
+  return (await sales(openHome)).filter((sale) => sale.datasetId === datasetId && sale.state !== 'ended');
 }
 
 /**
  * Discards a dataset's drafts and withdraws its open offers. When it returns, no further offer of that dataset can reach the chain.
  * @throws AppError `CHAIN_*`
  */
-export async function withdrawOffers(participant: TradingHome, datasetId: Hex, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
-  for (const sale of await unendedSales(participant, datasetId)) await withdrawSale(participant, sale, signal);
+export async function withdrawOffers(openHome: TradingHome, datasetId: Hex, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
+  for (const sale of await unendedSales(openHome, datasetId)) await withdrawSale(openHome, sale, signal);
   // Another computer with the same recovery phrase may have made offers too.
-  for (const offer of (await participant.index.offers({ datasetId, states: ['open', 'sold'] })).items)
-    await withdrawOffer(participant, offer, pseudonymIndex);
+  for (const offer of (await openHome.index.offers({ datasetId, states: ['open', 'sold'] })).items)
+    await withdrawOffer(openHome, offer, pseudonymIndex);
 }
 
 /** Takes one offer back or discards its draft, and updates its record. Returns whether the offer has ended. */
-export async function withdrawSale(participant: TradingHome, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
-  const { documents, trade } = participant;
+export async function withdrawSale(openHome: TradingHome, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
+  const { documents, trade } = openHome;
   const { offerId, pseudonymIndex } = sale;
-  await finishSending(participant, `offer-${offerId}`, signal);
+  await finishSending(openHome, `offer-${offerId}`, signal);
   const offer = await trade.offer(BigInt(offerId));
   if (offer === null) {
     if (isDraft(sale)) await documents.remove(saleDocument(offerId));
     return isDraft(sale);
   }
-  const outcome = await withdrawOffer(participant, offer, pseudonymIndex);
+  const outcome = await withdrawOffer(openHome, offer, pseudonymIndex);
   const facts = saleFacts(sale);
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
   if (next.state !== sale.state) await documents.save(saleDocument(offerId), next);
@@ -56,17 +56,17 @@ export async function finishSending({ outbox }: TradingHome, step: string, signa
 
 /** Withdraws an offer on the chain, and returns how it ended. Returns undefined if it is sold and still running. */
 export async function withdrawOffer(
-  participant: TradingHome,
+  openHome: TradingHome,
   { offerId, market }: TradeOffer,
   pseudonymIndex: number,
 ): Promise<MarketOutcome | undefined> {
-  const tools = tradeTools(participant, {}, market);
-  const { account } = participant.keysOf(pseudonymIndex);
+  const tools = tradeTools(openHome, {}, market);
+  const { account } = openHome.keysOf(pseudonymIndex);
   const isClosed = async () => (await tools.trade.offer(offerId))?.state !== 'open';
   const outcome = await endOf(tools, offerId, account);
   if (outcome !== undefined || (await isClosed())) return outcome;
   const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
   // The buyer may buy the offer before this transaction arrives.
-  await bring(isClosed, () => tools.outbox.performAgain(`take-back-${offerId}`, account, call));
+  await submitOrAcceptDone(isClosed, () => tools.outbox.performAgain(`take-back-${offerId}`, account, call));
   return endOf(tools, offerId, account);
 }

@@ -19,7 +19,7 @@ import { requireDataset, requireUnsealed } from '../../data/datasets/datasets.ts
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { planPart } from '../../data/datasets/parts.ts';
 import { termsOfDataset } from '../../data/terms-of-use.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { checkedConditions } from '../listings/dataset-draft.ts';
 import { ensureEpoch, loadEpoch } from '../listings/partners.ts';
 import { exposureWarning, requireAgreement } from '../shares/exposure.ts';
@@ -31,11 +31,11 @@ import { isUnsent, type QueuedSale, queuedSaleDocument, queuedSales } from './re
 const RETRY_MS = 10_000;
 
 export class QueuedSales {
-  readonly #member: Member;
+  readonly #member: MemberContext;
   readonly #mutex = createQueue();
   readonly #task: Task;
 
-  constructor(member: Member) {
+  constructor(member: MemberContext) {
     this.#member = member;
     this.#task = member.scheduler.add({ name: 'queued sales', run: () => this.#announceDue(), isInterruptible: true });
   }
@@ -45,19 +45,19 @@ export class QueuedSales {
   }
 
   async list(): Promise<QueueEntryView[]> {
-    return (await queuedSales(this.#member.participant)).map(describeSale);
+    return (await queuedSales(this.#member.openHome)).map(describeSale);
   }
 
   async addShare(request: QueuedShare): Promise<{ id: string }> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const { plan, ...choice } = request;
     let sealed: QueuedSale['sealed'] = null;
     if (choice.datasetId !== undefined && plan.sealed) {
-      const source = await requireDataset(participant, choice.datasetId as Hex);
+      const source = await requireDataset(openHome, choice.datasetId as Hex);
       const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
-      const { footprint } = await planPart(participant, source, cut, choice.original);
-      sealed = (await footprintComparer(participant))(footprint);
-      await participant.membership.noteSeals();
+      const { footprint } = await planPart(openHome, source, cut, choice.original);
+      sealed = (await footprintComparer(openHome))(footprint);
+      await openHome.membership.noteSeals();
     }
     return this.#add(choice, { decision: { kind: 'share', request }, title: plan.title, exposure: null, sealed });
   }
@@ -67,13 +67,13 @@ export class QueuedSales {
    * @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED`
    */
   async addListing(request: QueuedListing): Promise<{ id: string }> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     const datasetId = request.datasetId as Hex;
-    const dataset = await requireDataset(participant, datasetId);
+    const dataset = await requireDataset(openHome, datasetId);
     requireUnsealed(dataset);
-    await checkedConditions(participant, request);
+    await checkedConditions(openHome, request);
     if (request.replaces === null || request.preview !== undefined)
-      await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(participant, datasetId)]);
+      await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(openHome, datasetId)]);
     const exposure = await this.#exposureOf(datasetId);
     return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name, exposure, sealed: null });
   }
@@ -118,14 +118,14 @@ export class QueuedSales {
 
   /** Stores an entry, replacing an earlier one with the same `key`. @throws AppError `QUEUE_SENDING` */
   #add(key: unknown, sale: Pick<QueuedSale, 'decision' | 'title' | 'exposure' | 'sealed'>): Promise<{ id: string }> {
-    const { participant } = this.#member;
-    requireUpgraded(participant);
+    const { openHome } = this.#member;
+    requireUpgraded(openHome);
     const id = hash('sha256', JSON.stringify(key)).slice(0, 24);
     return this.#mutex(async () => {
       if ((await this.#load(id))?.state === 'sending') throw stillSending();
-      const epoch = await ensureEpoch(participant);
+      const epoch = await ensureEpoch(openHome);
       const terms = await this.#termsOf(sale.decision);
-      const sinceMs = participant.clock.nowMs();
+      const sinceMs = openHome.clock.nowMs();
       await this.#save({ ...sale, version: 1, id, state: 'queued', sinceMs, error: null, epoch, terms, shareId: null });
       this.#task.wake();
       return { id };
@@ -138,45 +138,45 @@ export class QueuedSales {
    * @throws AppError `QUEUE_OUTDATED`, `DATASET_*`
    */
   async #agreedDecision({ decision, epoch, terms, exposure }: QueuedSale): Promise<SaleDecision> {
-    if (epoch !== (await loadEpoch(this.#member.participant))) throw outdatedError(say`This entry of the queue comes from a backup.`);
+    if (epoch !== (await loadEpoch(this.#member.openHome))) throw outdatedError(say`This entry of the queue comes from a backup.`);
     if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
     if (decision.kind === 'share' || exposure === (await this.#exposureOf(decision.request.datasetId as Hex))) return decision;
     return { ...decision, request: { ...decision.request, acceptUnsealed: false } };
   }
 
   async #termsOf({ request: { datasetId } }: SaleDecision): Promise<Hex | null> {
-    const { participant } = this.#member;
+    const { openHome } = this.#member;
     if (datasetId === undefined) return null;
-    await requireDataset(participant, datasetId as Hex);
-    return termsOfDataset(participant, datasetId as Hex);
+    await requireDataset(openHome, datasetId as Hex);
+    return termsOfDataset(openHome, datasetId as Hex);
   }
 
   async #exposureOf(datasetId: Hex): Promise<string | null> {
-    const warning = await exposureWarning(this.#member, false, [await lineageOf(this.#member.participant, datasetId)]);
+    const warning = await exposureWarning(this.#member, false, [await lineageOf(this.#member.openHome, datasetId)]);
     return warning && english(warning);
   }
 
   async #announceDue(): Promise<NextRun> {
-    const { participant, host } = this.#member;
-    const ids = (await queuedSales(participant)).filter(isUnsent).map(({ id }) => id);
+    const { openHome, host } = this.#member;
+    const ids = (await queuedSales(openHome)).filter(isUnsent).map(({ id }) => id);
     if (ids.length === 0) return null;
     // This fails offline. The scheduler then runs the task again as soon as the chain answers.
-    await participant.index.catchUp();
-    await participant.connection.probe();
-    const connection = participant.connection.view();
+    await openHome.index.catchUp();
+    await openHome.connection.probe();
+    const connection = openHome.connection.view();
     if (connectionParts.every((part) => connection[part].state !== 'down')) host.notify('sales-due', ids);
     return RETRY_MS;
   }
 
   #load(id: string): Promise<QueuedSale | undefined> {
-    return this.#member.participant.documents.load(queuedSaleDocument(id));
+    return this.#member.openHome.documents.load(queuedSaleDocument(id));
   }
 
   /** Saves an entry. The owner is notified if it has failed, or if a share is ready and its invitation can now be saved. */
   async #save(sale: QueuedSale): Promise<void> {
-    const { participant, host, changed } = this.#member;
+    const { openHome, host, changed } = this.#member;
     const { id, state, title, error, shareId, decision } = sale;
-    await participant.documents.save(queuedSaleDocument(id), sale);
+    await openHome.documents.save(queuedSaleDocument(id), sale);
     changed('outbox');
     const { datasetId } = decision.request;
     if (shareId !== null) {
@@ -189,7 +189,7 @@ export class QueuedSales {
   }
 
   async #remove(id: string): Promise<void> {
-    await this.#member.participant.documents.remove(queuedSaleDocument(id));
+    await this.#member.openHome.documents.remove(queuedSaleDocument(id));
     this.#member.changed('outbox');
   }
 }

@@ -32,15 +32,15 @@ export const queuedSaleDocument = documentFamily('queued-sale-', queuedSaleSchem
 export const isUnsent = ({ state }: QueuedSale): boolean => state === 'queued' || state === 'sending';
 
 /** Returns the queued entries, oldest first. */
-export async function queuedSales(participant: LocalHome): Promise<QueuedSale[]> {
-  return (await participant.records(queuedSaleDocument)).toSorted((left, right) => left.sinceMs - right.sinceMs);
+export async function queuedSales(openHome: LocalHome): Promise<QueuedSale[]> {
+  return (await openHome.records(queuedSaleDocument)).toSorted((left, right) => left.sinceMs - right.sinceMs);
 }
 
 /**
  * Lists the sealed shares that are not sent yet.
  * The owner is warned against uploading their readings without a seal from the moment that they are queued.
  */
-export async function queuedSeals(participant: LocalHome): Promise<Outlet[]> {
-  const unsent = (await queuedSales(participant)).filter(isUnsent);
+export async function queuedSeals(openHome: LocalHome): Promise<Outlet[]> {
+  const unsent = (await queuedSales(openHome)).filter(isUnsent);
   return unsent.flatMap(({ id, title, sealed }) => (sealed === null ? [] : [{ id, name: title, isSealed: true, footprint: sealed }]));
 }

@@ -23,7 +23,7 @@ import { listAskers } from './views.ts';
  * @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN`
  */
 export async function identifyPartner(
-  participant: TradingHome,
+  openHome: TradingHome,
   own: OwnShare,
   book: BookState | undefined,
   { code, name, again }: RequestOf<'share.confirm'>,
@@ -33,14 +33,14 @@ export async function identifyPartner(
     throw shareError('SHARE_INVALID', say`Confirming needs either the partner's code or its confirmed name.`);
   if (again && share.confirmed !== null) return share.confirmed.partner;
 
-  const addresses = listAskers(participant, own, book).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
+  const addresses = listAskers(openHome, own, book).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
   if (addresses.length === 0) {
     const what = say`Nobody has accepted this invitation yet.`;
     throw shareError('SHARE_PARTNER_UNKNOWN', what, say`Wait until your partner has accepted it, and sees its code.`);
   }
 
-  if (name) return namedPartner(participant, addresses, companyName(name));
-  const key = keyOfShare(participant, stored, share.shareId);
+  if (name) return namedPartner(openHome, addresses, companyName(name));
+  const key = keyOfShare(openHome, stored, share.shareId);
   const partner = addresses.find((address) => isSameCode(code ?? '', partnerCode(key, address)));
   if (partner !== undefined) return partner;
   throw shareError('SHARE_PARTNER_UNKNOWN', say`Nobody who has accepted this invitation has this code.`, askForCode);
@@ -48,8 +48,8 @@ export async function identifyPartner(
 
 const askForCode = say`Call your partner, and ask for the code of this share. It has 24 characters.`;
 
-async function namedPartner(participant: TradingHome, addresses: Hex[], name: string): Promise<Hex> {
-  const [found, other] = (await confirmedNames(participant, { addresses, refresh: true })).filter((each) => each.name === name);
+async function namedPartner(openHome: TradingHome, addresses: Hex[], name: string): Promise<Hex> {
+  const [found, other] = (await confirmedNames(openHome, { addresses, refresh: true })).filter((each) => each.name === name);
   if (found !== undefined && other === undefined) return found.address as Hex;
   const what =
     found === undefined

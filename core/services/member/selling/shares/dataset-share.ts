@@ -15,11 +15,11 @@ import { requireDataset } from '../../data/datasets/datasets.ts';
 import { makePart, makeSealedPart, type PlannedPart, planPart, sameParts } from '../../data/datasets/parts.ts';
 import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { draftOfDataset, runningListing } from '../listings/dataset-draft.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -29,9 +29,9 @@ import { originalOf } from '../offers/contents.ts';
 import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
-export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
+export async function planDatasetShare(member: MemberContext, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
   requireNoSourceOptions(choice);
-  const { participant } = member;
+  const { openHome } = member;
   const { fromMs = null, untilMs = null, price = '0', original = false, ranges = false } = choice;
   if (original && (fromMs ?? untilMs ?? choice.columns) !== undefined)
     throw shareError(
@@ -40,9 +40,9 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
     );
 
   const sourceId = choice.datasetId as Hex;
-  const source = await requireDataset(participant, sourceId);
-  await requireVersion2Dataset(participant, sourceId);
-  const planned = await planPart(participant, source, { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs }, original);
+  const source = await requireDataset(openHome, sourceId);
+  await requireVersion2Dataset(openHome, sourceId);
+  const planned = await planPart(openHome, source, { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs }, original);
   const columns = planned.plan.columns.map(({ column }) => column);
   const conditions = ranges ? undefined : leastConditions(columns);
   const title = source.name.slice(0, TITLE_LENGTH_MAX).toWellFormed();
@@ -50,11 +50,11 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   const sealed = wantsSeal(choice);
   const unagreed = sealed && !choice.publicConditions ? conditions : undefined;
 
-  const warnings = original ? [...((await originalOf(participant, planned))?.beyond ?? [])] : [];
+  const warnings = original ? [...((await originalOf(openHome, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
   const exposure = await exposureWarning(member, sealed, [planned.footprint]);
   if (exposure !== null) warnings.push(exposure);
-  if (!sealed && (await runningListing(participant, sourceId)) !== undefined)
+  if (!sealed && (await runningListing(openHome, sourceId)) !== undefined)
     warnings.push(say`This dataset is also on sale. Ending the share does not end that sale.`);
   return {
     view: {
@@ -81,11 +81,11 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
         const draft = await draftOfDataset(member, { ...request, acceptUnsealed: choice.acceptUnsealed }, caller, { partnersOnly: true });
         return { ...draft, sourceId: datasetId === sourceId ? undefined : sourceId };
       };
-      const made = await (sealed ? sealedDraft : unsealedDraft)(participant, { planned, partner, draftOf, watch: watchFor(caller, 'cut') });
+      const made = await (sealed ? sealedDraft : unsealedDraft)(openHome, { planned, partner, draftOf, watch: watchFor(caller, 'cut') });
       if ('versions' in made) return firstShareOf(newestListing(made)).shareId;
       const { listing } = await selling.publish(made);
-      const share = { ...firstShareOf(listing), with: partner, createdAtMs: participant.clock.nowMs(), fromMs, untilMs };
-      await storeShare(participant, listing.listingId, share);
+      const share = { ...firstShareOf(listing), with: partner, createdAtMs: openHome.clock.nowMs(), fromMs, untilMs };
+      await storeShare(openHome, listing.listingId, share);
       return share.shareId;
     },
   };
@@ -100,31 +100,25 @@ interface Drafting {
 }
 
 /** Returns the listing of the same share if that exists, and otherwise the draft of a new one. */
-async function unsealedDraft(
-  participant: LocalHome,
-  { planned, partner, draftOf, watch }: Drafting,
-): Promise<StoredListing | ListingDraft> {
-  const { datasetId } = planned.isWhole ? planned.source : (await makePart(participant, planned, { forOffer: true }, watch)).work;
+async function unsealedDraft(openHome: LocalHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
+  const { datasetId } = planned.isWhole ? planned.source : (await makePart(openHome, planned, { forOffer: true }, watch)).work;
   const draft = await draftOf(datasetId);
-  return (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner)) ?? draft;
+  return (await listingsOf(openHome, datasetId)).find((stored) => isSameShare(stored, draft, partner)) ?? draft;
 }
 
 /**
  * Like {@link unsealedDraft}, for a sealed share, which always gets its own copy of the data (a part).
  * A sealed part without a listing is left over from an interrupted attempt, and is reused.
  */
-async function sealedDraft(
-  participant: Participant,
-  { planned, partner, draftOf, watch }: Drafting,
-): Promise<StoredListing | ListingDraft> {
+async function sealedDraft(openHome: OpenHome, { planned, partner, draftOf, watch }: Drafting): Promise<StoredListing | ListingDraft> {
   let unlisted: Hex | undefined;
-  for (const { datasetId, owner, sealed } of await sameParts(participant, planned)) {
+  for (const { datasetId, owner, sealed } of await sameParts(openHome, planned)) {
     if (sealed === undefined) continue;
-    const stored = await loadListing(participant, listingIdOf(owner, sealed.listingSalt));
+    const stored = await loadListing(openHome, listingIdOf(owner, sealed.listingSalt));
     if (stored === undefined) unlisted = datasetId;
     else if (isRunningWith(stored, partner) && isSameShare(stored, await draftOf(datasetId), partner)) return stored;
   }
-  return draftOf(unlisted ?? (await makeSealedPart(participant, planned, watch)).datasetId);
+  return draftOf(unlisted ?? (await makeSealedPart(openHome, planned, watch)).datasetId);
 }
 
 const isRunningWith = (stored: StoredListing, partner: string) => !newestListing(stored).ended && sharesOf(stored)[0]?.with === partner;

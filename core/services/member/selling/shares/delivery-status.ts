@@ -10,7 +10,7 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { newestListing } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
@@ -23,18 +23,18 @@ import type { OwnShare } from './own-share.ts';
 /** A feed's delivery is overdue after this many expected periods without progress. The partner's side uses the same limit. */
 const OVERDUE_PERIODS = 2;
 
-export function deliveryOf(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
-  const { index } = participant;
-  return whileOnline(() => index.reading(() => readDelivery(participant, own, book, view), { orOld: true }), unknown);
+export function deliveryOf(openHome: OpenHome, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
+  const { index } = openHome;
+  return whileOnline(() => index.reading(() => readDelivery(openHome, own, book, view), { orOld: true }), unknown);
 }
 
-async function readDelivery(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
+async function readDelivery(openHome: OpenHome, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
   const { stored, share } = own;
-  const { chain } = participant;
-  const { listing, owner } = knownListing(participant, stored);
-  const now = latestSeconds(participant);
+  const { chain } = openHome;
+  const { listing, owner } = knownListing(openHome, stored);
+  const now = latestSeconds(openHome);
   // The partner can order with its own pseudonym, or through its delegates, the homes that act for it on unattended computers.
-  const buyers = (await listBuyers(participant, stored, book, now)).filter(
+  const buyers = (await listBuyers(openHome, stored, book, now)).filter(
     ({ claimed }) => claimed?.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner,
   );
   const asking = buyers.findLast(({ asks }) => asks !== undefined);
@@ -45,28 +45,28 @@ async function readDelivery(participant: Participant, own: OwnShare, book: BookS
   const sold = offers.length > 0 ? 'sold' : null;
   const facts = {
     isFeed: listing.feed !== null,
-    isOffline: participant.connection.view().chain.state !== 'working',
+    isOffline: openHome.connection.view().chain.state !== 'working',
     isPartnerLive: entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now),
     isPartnerAsking: asking !== undefined,
     offer: offers.some(({ isSold }) => !isSold) ? ('open' as const) : sold,
     isFree: view.price === '0',
     obstacle: view.obstacle,
-    ...(await progressOf(participant, own, book, buyers)),
+    ...(await progressOf(openHome, own, book, buyers)),
   } as const;
   return ownerDelivery(facts, {
-    owner: () => shortageOf(participant, 'owner', owner, view.price),
-    partner: async () => (asking === undefined ? null : shortageOf(participant, 'partner', asking.buyer, view.price)),
+    owner: () => shortageOf(openHome, 'owner', owner, view.price),
+    partner: async () => (asking === undefined ? null : shortageOf(openHome, 'partner', asking.buyer, view.price)),
   });
 }
 
-async function progressOf(participant: Participant, { stored, share }: OwnShare, book: BookState, buyers: readonly Buyer[]) {
+async function progressOf(openHome: OpenHome, { stored, share }: OwnShare, book: BookState, buyers: readonly Buyer[]) {
   const listing = newestListing(stored);
   const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
   const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
   // A network that was restored from a backup may have lost a sale.
   // Unless the partner asks for the data again, we trust the home's own record of deliveries.
   const isAsking = buyers.some(({ asks }) => asks !== undefined);
-  const recorded = isAsking ? undefined : await recordedDeliveries(participant, listing.listingId, share.shareId);
+  const recorded = isAsking ? undefined : await recordedDeliveries(openHome, listing.listingId, share.shareId);
   if (listing.feed === null) {
     const isPaid = sold.some((requestId) => accounts.some(({ paidFor }) => paidFor.has(requestId)));
     const isComplete = isPaid || (recorded !== undefined && sold.length === 0);
@@ -78,9 +78,9 @@ async function progressOf(participant: Participant, { stored, share }: OwnShare,
   const latest = paid.reduce((left, right) => Math.max(left, right), -1);
   const { last } = sharedPeriods(cadence, share, { first: 0, last: Number.POSITIVE_INFINITY });
 
-  const times = await Promise.all(buyers.map(({ account }) => lastProgressMs(participant, account)));
+  const times = await Promise.all(buyers.map(({ account }) => lastProgressMs(openHome, account)));
   const sinceMs = Math.max(share.fromMs ?? 0, share.createdAtMs, latest < 0 ? 0 : periodRange(cadence, latest).toMs, ...times);
-  const nowMs = participant.clock.nowMs();
+  const nowMs = openHome.clock.nowMs();
   const versions = stored.versions.map((version) => version.listing);
   const timetable = { cadence, calendar: calendarOf(versions, nowMs), promise: promiseOf(listing) };
   const isOverdue = expectedPeriods(timetable, sinceMs, nowMs, OVERDUE_PERIODS) >= OVERDUE_PERIODS;
@@ -89,7 +89,7 @@ async function progressOf(participant: Participant, { stored, share }: OwnShare,
 }
 
 /** Returns when the buyer's latest paid period was offered. Before the first one, returns when the buyer first asked. */
-function lastProgressMs({ index }: Participant, { history }: BuyerAccount): Promise<number> {
+function lastProgressMs({ index }: OpenHome, { history }: BuyerAccount): Promise<number> {
   const requests = [...history.values()].flatMap((each) => [...each]).sort(([, left], [, right]) => right.atSeconds - left.atSeconds);
   return index.read((tables) => {
     for (const [requestId] of requests) {

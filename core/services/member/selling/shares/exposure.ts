@@ -10,7 +10,7 @@ import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import { namesWithReadings } from '../../../../sharing/seal/exposure.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { queuedSeals } from '../queue/records.ts';
 import { footprintComparer, hasSeals, isStillAtHome, profileOutlets } from './outlets.ts';
 
@@ -24,12 +24,16 @@ function listOf(names: readonly string[]): string {
  * Returns the warning for readings that are about to be sent, or null.
  * For sealed readings, it names the unsealed uploads that also hold them. For unsealed readings, it names the sealed shares.
  */
-export async function exposureWarning(member: Member, isSealed: boolean, footprints: readonly Footprint[]): Promise<Sentence | null> {
-  if (footprints.length === 0 || (!isSealed && !hasSeals(member.participant))) return null;
+export async function exposureWarning(
+  member: MemberContext,
+  isSealed: boolean,
+  footprints: readonly Footprint[],
+): Promise<Sentence | null> {
+  if (footprints.length === 0 || (!isSealed && !hasSeals(member.openHome))) return null;
   const { sealed, unsealed } = await profileOutlets(member);
-  const others = isSealed ? unsealed : [...sealed, ...(await queuedSeals(member.participant))];
+  const others = isSealed ? unsealed : [...sealed, ...(await queuedSeals(member.openHome))];
   // The names are sorted to keep the text stable, because the consent in a queued decision is valid only for the same warning.
-  const names = namesWithReadings(others, footprints.map(await footprintComparer(member.participant))).sort();
+  const names = namesWithReadings(others, footprints.map(await footprintComparer(member.openHome))).sort();
   if (names.length === 0) return null;
   if (isSealed)
     return say`Some of these readings are uploaded without a seal too: ${listOf(names)}. The operator of the network can read those, even after you delete them or end their sale.`;
@@ -41,7 +45,11 @@ export async function exposureWarning(member: Member, isSealed: boolean, footpri
  * Call it before every such upload.
  * @throws AppError `READINGS_SEALED`
  */
-export async function requireAgreement(member: Member, hasAgreed: boolean | undefined, footprints: readonly Footprint[]): Promise<void> {
+export async function requireAgreement(
+  member: MemberContext,
+  hasAgreed: boolean | undefined,
+  footprints: readonly Footprint[],
+): Promise<void> {
   const what = hasAgreed ? null : await exposureWarning(member, false, footprints);
   if (what === null) return;
   throw new AppError('READINGS_SEALED', {
@@ -56,14 +64,14 @@ export async function requireAgreement(member: Member, hasAgreed: boolean | unde
  * A feed's datasets are skipped, because the owner is asked when the feed is added or changed. The upload job calls this.
  * Operations also call it before they start that job, so a refusal leaves no failed job behind.
  */
-export async function requireAgreementFor(member: Member, hasAgreed: boolean | undefined, work: DatasetWork, hasNewPreview = false) {
-  const { participant } = member;
-  if (!hasSeals(participant) || work.sealed || work.ofFeed || !(isStillAtHome(work) || hasNewPreview)) return;
-  await requireAgreement(member, hasAgreed, [await lineageOf(participant, work.datasetId)]);
+export async function requireAgreementFor(member: MemberContext, hasAgreed: boolean | undefined, work: DatasetWork, hasNewPreview = false) {
+  const { openHome } = member;
+  if (!hasSeals(openHome) || work.sealed || work.ofFeed || !(isStillAtHome(work) || hasNewPreview)) return;
+  await requireAgreement(member, hasAgreed, [await lineageOf(openHome, work.datasetId)]);
 }
 
 /** Extends the text on who can read each sealed share with a warning, if its readings are also uploaded without a seal. */
-export async function withExposure(member: Member, views: ShareView[]): Promise<ShareView[]> {
+export async function withExposure(member: MemberContext, views: ShareView[]): Promise<ShareView[]> {
   if (!views.some((view) => view.sealed)) return views;
   const { sealed, unsealed } = await profileOutlets(member);
   return views.map((view) => {

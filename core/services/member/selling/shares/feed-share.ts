@@ -21,7 +21,7 @@ import { newestListing, type StoredListing } from '../../home/listing-records.ts
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
 import type { PlannedChoice } from '../feeds/plan.ts';
@@ -33,7 +33,7 @@ import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
-interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
+interface WantedFeed extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
   readonly fromMs: number;
 }
 
@@ -43,16 +43,21 @@ interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDeliv
  */
 export type FeedShareChoice = ShareChoice & Pick<Listing, 'skipped'>;
 
-export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: FeedShareChoice): Promise<SharePlan> {
-  const { participant } = member;
+export async function planFeedShare(
+  member: MemberContext,
+  feeds: OpenFeeds,
+  sources: Sources,
+  choice: FeedShareChoice,
+): Promise<SharePlan> {
+  const { openHome } = member;
   if (choice.source === undefined) requireNoSourceOptions(choice);
   else requireTemplateOptions(choice);
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
-  const stored = feed && (await requireListing(participant, feed.listingId));
+  const stored = feed && (await requireListing(openHome, feed.listingId));
   const listed = stored && newestListing(stored);
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? (choice.terms as Hex | undefined) ?? null;
-  const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(participant, feeds, wanted, terms))];
+  const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(openHome, feeds, wanted, terms))];
   const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
   const existing = joinedFeed(named, choice);
   const price = priceOf(choice, existing);
@@ -62,7 +67,7 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   const joined = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
   const hasDeadline = Boolean(template?.recordWithinSeconds) && !(joined ?? wanted).unpromised;
   // A new feed with a deadline starts now at the earliest, because it cannot record past periods in time.
-  const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, participant.clock.nowMs()) : wanted.fromMs;
+  const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, openHome.clock.nowMs()) : wanted.fromMs;
   const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
   const name = existing?.title ?? choice.feedName ?? freeName(feeds, wanted.name);
   const promised = template ? (unpromised ? unpromisedChoice : templateChoice)(template) : { between: [], checkOnDelivery: true };
@@ -122,7 +127,7 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
       const pauses = inheritedSkipped(choice.skipped, ...(stored?.versions ?? []).map(({ listing }) => listing.skipped));
       const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...pauses }, sealed));
-      return addShare(participant, await requireListing(participant, listingId), partner, bounds);
+      return addShare(openHome, await requireListing(openHome, listingId), partner, bounds);
     },
   };
 }
@@ -148,7 +153,7 @@ async function planOf(feeds: OpenFeeds, choice: PlannedChoice, isSealed: boolean
 }
 
 /** Describes a feed with the same series and periods as `feed`. */
-function twinOf(feed: StoredFeed, listing: Listing): Wanted {
+function twinOf(feed: StoredFeed, listing: Listing): WantedFeed {
   const { name, source, cadence, pseudonymIndex, template } = feed;
   return {
     name,
@@ -165,7 +170,7 @@ function twinOf(feed: StoredFeed, listing: Listing): Wanted {
   };
 }
 
-async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Wanted> {
+async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<WantedFeed> {
   const { source = '', periodSeconds = feedSuggestions.periodSeconds, every } = choice;
   const known = await (await sources.journalOf(source)).series();
   if (known.length === 0) {
@@ -201,11 +206,11 @@ function joinedFeed(candidates: readonly Listing[], choice: ShareChoice): Listin
 }
 
 /** Returns the listings of the feeds for partners that deliver exactly what is wanted. */
-async function partnerFeeds(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing[]> {
+async function partnerFeeds(openHome: LocalHome, feeds: OpenFeeds, wanted: WantedFeed, terms: Hex | null): Promise<Listing[]> {
   const found: Listing[] = [];
   for (const { source, cadence, columns, listingId, pseudonymIndex, template, unpromised } of feeds.running()) {
     if (!isDeepStrictEqual(template, wanted.template) || Boolean(unpromised) !== Boolean(wanted.unpromised)) continue;
-    const hasColumn = ({ series, title, unit, take, isDifference }: Wanted['columns'][number]) =>
+    const hasColumn = ({ series, title, unit, take, isDifference }: WantedFeed['columns'][number]) =>
       columns.some((column) => {
         const own = choiceOfColumn(column);
         const hasUnit = own.unit === (unit ?? own.unit) && own.isDifference === isDifference;
@@ -213,7 +218,7 @@ async function partnerFeeds(participant: LocalHome, feeds: OpenFeeds, wanted: Wa
       });
     if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
-    const listing = newestListing(await requireListing(participant, listingId));
+    const listing = newestListing(await requireListing(openHome, listingId));
     if (misfitUnder({ template, unpromised }, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) found.push(listing);
   }
@@ -250,7 +255,7 @@ function priceOf({ price }: ShareChoice, existing: Listing | undefined): string 
 }
 
 /** Narrows the chosen times to the feed's whole periods. */
-function boundsOf(wanted: Wanted, existing: Listing | undefined, choice: ShareChoice): Bounds {
+function boundsOf(wanted: WantedFeed, existing: Listing | undefined, choice: ShareChoice): Bounds {
   const { fromMs = null, untilMs = null } = choice;
   const cadence = cadenceOf(wanted);
   const earliest = Math.max(periodAt(cadence, wanted.fromMs), existing?.feed?.firstPeriod ?? 0);
@@ -259,7 +264,7 @@ function boundsOf(wanted: Wanted, existing: Listing | undefined, choice: ShareCh
   return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };
 }
 
-async function addShare(participant: LocalHome, stored: StoredListing, partner: string, bounds: Bounds): Promise<Hex> {
+async function addShare(openHome: LocalHome, stored: StoredListing, partner: string, bounds: Bounds): Promise<Hex> {
   const listing = newestListing(stored);
   const running = sharesOf(stored).filter(({ shareId }) => !hasShareEnded(listing, shareId));
   const same = running.find((share) => share.with === partner && share.fromMs === bounds.fromMs && share.untilMs === bounds.untilMs);
@@ -270,8 +275,8 @@ async function addShare(participant: LocalHome, stored: StoredListing, partner: 
       say`A feed can have at most ${SHARES_MAX} shares, including ended ones.`,
       say`Share its source with other series, or with another length of period.`,
     );
-  const shareId = toHex(participant.random.bytes(8));
-  const share = { shareId, with: partner, createdAtMs: participant.clock.nowMs(), firstVersion: listing.version, confirmed: null };
-  await storeShare(participant, listing.listingId, { ...share, ...bounds });
+  const shareId = toHex(openHome.random.bytes(8));
+  const share = { shareId, with: partner, createdAtMs: openHome.clock.nowMs(), firstVersion: listing.version, confirmed: null };
+  await storeShare(openHome, listing.listingId, { ...share, ...bounds });
   return shareId;
 }

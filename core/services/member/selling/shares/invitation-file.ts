@@ -19,22 +19,22 @@ import type { OwnShare } from './own-share.ts';
 /** The path of the file to write, and what the invitation carries in addition to the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };
 
-export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
-  const { listing, owner, secret } = knownListing(participant, stored);
+export async function writeInvitation(openHome: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
+  const { listing, owner, secret } = knownListing(openHome, stored);
   assert(secret !== null, 'the listing of a share is unlisted');
   const { listingId, title, price, terms } = listing;
   const { shareId, fromMs, untilMs } = share;
-  const key = keyOfShare(participant, stored, shareId);
+  const key = keyOfShare(openHome, stored, shareId);
   const kind = listing.feed === null ? 'dataset' : 'feed';
   const periodSeconds = listing.feed?.cadence.periodSeconds ?? null;
   const invitation = { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs } as const;
-  const network = await networkTextOf(participant);
+  const network = await networkTextOf(openHome);
   await writeFileAtomically(path, utf8(invitationText(listing.sealedData ? { ...invitation, sealed: true } : invitation, network, extras)));
 
   // The mail leaves out the network's code, because somebody who can replace the file can also edit the mail.
   const body = [
     say`We would like to share "${title}" with you. Please open the attached file with the app Vouchsafe.`,
-    say`You get the app's installer from the operator of the network "${participant.network.name}". Reply to this mail, and we will pass it on.`,
+    say`You get the app's installer from the operator of the network "${openHome.network.name}". Reply to this mail, and we will pass it on.`,
     ...(listing.sealedData ? [say`The share is sealed, so you need Vouchsafe 0.4.0 or later.`] : []),
     say`If you are new to this network, call us to compare its code before you join.`,
     say`Vouchsafe then shows a code for this share. Tell it to us by phone. We send data only to the partner whom we confirm.`,

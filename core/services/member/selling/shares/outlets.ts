@@ -29,9 +29,9 @@ import { lineages } from '../../data/datasets/lineage.ts';
 import { linkedFilesFinder } from '../../data/datasets/shared-rows.ts';
 import { renewedDocument } from '../../data/datasets/tables.ts';
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import { feedDocument, type StoredFeed, seriesOf } from '../feeds/records.ts';
 import { sharesOf } from '../listings/partners.ts';
 
@@ -43,48 +43,48 @@ const otherHomeDocument = singleDocument('other-home-outlets', z.strictObject({ 
  */
 const unstored = new WeakMap<LocalHome, Outlet[]>();
 
-export const hasSeals = ({ membership }: Participant): boolean => membership.identity.hasSeals === true;
+export const hasSeals = ({ membership }: OpenHome): boolean => membership.identity.hasSeals === true;
 
 /** Whether a dataset has certainly not been uploaded. Once it is encrypted, it may already be on its way to the storage nodes. */
 export const isStillAtHome = ({ state }: DatasetWork): boolean => state === 'imported' || state === 'committed';
 
-export async function footprintComparer(participant: LocalHome): Promise<(footprint: Footprint) => Footprint> {
-  const linkedTo = await linkedFilesFinder(participant);
+export async function footprintComparer(openHome: LocalHome): Promise<(footprint: Footprint) => Footprint> {
+  const linkedTo = await linkedFilesFinder(openHome);
   return (footprint) => comparableFootprint(footprint, footprint.files.flatMap(linkedTo));
 }
 
 /** Lists the outlets of both homes. The id of a share's outlet is that of the share. */
-export async function profileOutlets(member: Member): Promise<{ readonly sealed: Outlet[]; readonly unsealed: Outlet[] }> {
+export async function profileOutlets(member: MemberContext): Promise<{ readonly sealed: Outlet[]; readonly unsealed: Outlet[] }> {
   const all = await knownOutlets(member);
   return { sealed: all.filter(({ isSealed }) => isSealed), unsealed: all.filter(({ isSealed }) => !isSealed) };
 }
 
 /** Returns the outlets of both homes. This home's own entries take precedence, because the other home may report them back. */
-async function knownOutlets(member: Member): Promise<Outlet[]> {
-  return newestOf(await otherHomeOutlets(member.participant), await ownOutlets(member));
+async function knownOutlets(member: MemberContext): Promise<Outlet[]> {
+  return newestOf(await otherHomeOutlets(member.openHome), await ownOutlets(member));
 }
 
 function newestOf(earlier: readonly Outlet[], later: readonly Outlet[]): Outlet[] {
   return [...new Map([...earlier, ...later].map((outlet) => [outlet.id, outlet])).values()];
 }
 
-async function ownOutlets(member: Member): Promise<Outlet[]> {
-  return [...(await datasetOutlets(member)), ...(await feedOutlets(member.participant))];
+async function ownOutlets(member: MemberContext): Promise<Outlet[]> {
+  return [...(await datasetOutlets(member)), ...(await feedOutlets(member.openHome))];
 }
 
-async function datasetOutlets({ participant, agenda }: Member): Promise<Outlet[]> {
-  const known = await lineages(participant);
-  const comparable = await footprintComparer(participant);
+async function datasetOutlets({ openHome, agenda }: MemberContext): Promise<Outlet[]> {
+  const known = await lineages(openHome);
+  const comparable = await footprintComparer(openHome);
   const outlets: Outlet[] = [];
   const add = async (datasetId: Hex, outlet: Omit<Outlet, 'footprint'>) => {
     // The footprint comes from the lineage, the record of a dataset's origin.
     // A version 1 dataset has none, so we use that of its version 2 copy.
-    const lineage = known.get(datasetId) ?? known.get((await participant.documents.load(renewedDocument(datasetId)))?.datasetId ?? '0x');
+    const lineage = known.get(datasetId) ?? known.get((await openHome.documents.load(renewedDocument(datasetId)))?.datasetId ?? '0x');
     if (lineage !== undefined) outlets.push({ ...outlet, footprint: comparable(lineage) });
   };
 
   const sealedIds = new Set<Hex>();
-  for (const stored of await storedListings(participant)) {
+  for (const stored of await storedListings(openHome)) {
     const { datasetId, sealedData, title } = newestListing(stored);
     if (!sealedData || datasetId === null) continue;
     sealedIds.add(datasetId);
@@ -93,15 +93,15 @@ async function datasetOutlets({ participant, agenda }: Member): Promise<Outlet[]
 
   const isLeaving = (work: DatasetWork) =>
     !isStillAtHome(work) || agenda.view({ kind: 'dataset', id: work.datasetId })?.state === 'running';
-  const leaving = (await datasets(participant)).filter((work) => work.sealed === undefined && isLeaving(work));
-  const deleted = (await allDeletions(participant)).filter(({ datasetId, sent, ofFeed }) => sent && !ofFeed && !sealedIds.has(datasetId));
+  const leaving = (await datasets(openHome)).filter((work) => work.sealed === undefined && isLeaving(work));
+  const deleted = (await allDeletions(openHome)).filter(({ datasetId, sent, ofFeed }) => sent && !ofFeed && !sealedIds.has(datasetId));
   for (const { datasetId, name } of [...leaving, ...deleted]) await add(datasetId, { id: datasetId, name, isSealed: false });
   return outlets;
 }
 
-async function feedOutlets(participant: LocalHome): Promise<Outlet[]> {
-  const listings = new Map((await storedListings(participant)).map((stored) => [newestListing(stored).listingId, stored]));
-  return (await participant.records(feedDocument)).flatMap((feed) => {
+async function feedOutlets(openHome: LocalHome): Promise<Outlet[]> {
+  const listings = new Map((await storedListings(openHome)).map((stored) => [newestListing(stored).listingId, stored]));
+  return (await openHome.records(feedDocument)).flatMap((feed) => {
     const stored = listings.get(feed.listingId);
     const series = seriesOf(feed.columns);
     return (stored === undefined ? [] : spansOf(feed, stored)).map(({ id, ...span }) => ({
@@ -131,20 +131,20 @@ export function spansOf(feed: StoredFeed, stored: StoredListing): (Span & { read
   });
 }
 
-async function otherHomeOutlets(participant: LocalHome): Promise<Outlet[]> {
-  return unstored.get(participant) ?? (await participant.documents.load(otherHomeDocument))?.outlets ?? [];
+async function otherHomeOutlets(openHome: LocalHome): Promise<Outlet[]> {
+  return unstored.get(openHome) ?? (await openHome.documents.load(otherHomeDocument))?.outlets ?? [];
 }
 
 /**
  * Returns the outlets that the profile's other home must know.
  * A delegate is told only about readings from sources, and from the datasets that it has copied.
  */
-export async function reportOutlets(member: Member): Promise<Outlet[]> {
-  const { participant } = member;
-  if (participant.delegate !== undefined) return ownOutlets(member);
-  const known = await lineages(participant);
-  const comparable = await footprintComparer(participant);
-  const copied = (await copiedDatasets(participant)).flatMap(({ datasetId }) => known.get(datasetId) ?? []).map(comparable);
+export async function reportOutlets(member: MemberContext): Promise<Outlet[]> {
+  const { openHome } = member;
+  if (openHome.delegate !== undefined) return ownOutlets(member);
+  const known = await lineages(openHome);
+  const comparable = await footprintComparer(openHome);
+  const copied = (await copiedDatasets(openHome)).flatMap(({ datasetId }) => known.get(datasetId) ?? []).map(comparable);
   const isRelevant = ({ footprint }: Outlet) =>
     footprint.reading === SERIES_READING || copied.some((copy) => haveSameReadings(copy, footprint));
   // This includes outlets that an earlier delegate has reported, so a new delegate learns of them.
@@ -155,14 +155,14 @@ export async function reportOutlets(member: Member): Promise<Outlet[]> {
  * Stores the outlets that the profile's other home has reported.
  * Earlier ones are kept, because a new delegate does not have those of its predecessor.
  */
-export async function noteOutlets(member: Member, reported: readonly Outlet[]): Promise<void> {
-  const { participant } = member;
-  const before = await otherHomeOutlets(participant);
+export async function noteOutlets(member: MemberContext, reported: readonly Outlet[]): Promise<void> {
+  const { openHome } = member;
+  const before = await otherHomeOutlets(openHome);
   const outlets = newestOf(before, reported);
-  if (!hasSeals(participant) && !outlets.some(({ isSealed }) => isSealed)) return void unstored.set(participant, outlets);
-  if (!unstored.has(participant) && isDeepStrictEqual(outlets, before)) return;
-  await participant.membership.noteSeals();
-  await participant.documents.save(otherHomeDocument, { version: 1, outlets });
-  unstored.delete(participant);
+  if (!hasSeals(openHome) && !outlets.some(({ isSealed }) => isSealed)) return void unstored.set(openHome, outlets);
+  if (!unstored.has(openHome) && isDeepStrictEqual(outlets, before)) return;
+  await openHome.membership.noteSeals();
+  await openHome.documents.save(otherHomeDocument, { version: 1, outlets });
+  unstored.delete(openHome);
   member.changed('shares');
 }

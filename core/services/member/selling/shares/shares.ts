@@ -21,7 +21,7 @@ import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -49,8 +49,8 @@ export interface Shares extends Feature<'share.'> {
   addConfirmed(choice: FeedShareChoice, name: string, partner: Hex, caller: Caller): Promise<{ listingId: Hex; shareId: Hex }>;
 }
 
-export function openShares(member: Member, selling: Selling, features: LazyFeatures): Shares {
-  const { participant } = member;
+export function openShares(member: MemberContext, selling: Selling, features: LazyFeatures): Shares {
+  const { openHome } = member;
   // Adding and confirming have separate queues, because recording a large dataset must not delay the confirmation or the end of another
   // share.
   const adding = createQueue();
@@ -58,25 +58,25 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
 
   const viewsOf = async (shares: readonly OwnShare[]) =>
     withExposure(member, await mapConcurrently(shares, 1, (own) => shareView(member, selling, own)));
-  const currentView = async (shareId: string) => (await viewsOf([await requireShare(participant, shareId)]))[0] as ShareView;
+  const currentView = async (shareId: string) => (await viewsOf([await requireShare(openHome, shareId)]))[0] as ShareView;
   const plan = async (choice: FeedShareChoice): Promise<SharePlan> => {
-    requireUpgraded(participant);
+    requireUpgraded(openHome);
     requireConsistent(choice);
     const planned = await (choice.datasetId === undefined
       ? planFeedShare(member, await features.feeds(), await features.sources(), choice)
       : planDatasetShare(member, selling, choice));
     // A sealed (end-to-end encrypted) share needs judges that support it.
     // The check is skipped while offline, because each offer repeats it.
-    const market = tradeTools(participant).place.market.address;
-    if (planned.view.sealed) await whileOnline(() => requireSealingJudges(participant, market, 'eventually'), undefined);
+    const market = tradeTools(openHome).deployment.market.address;
+    if (planned.view.sealed) await whileOnline(() => requireSealingJudges(openHome, market, 'eventually'), undefined);
     return planned;
   };
 
   const save = async (shareId: string, file: InvitationFile) => {
-    const own = await requireActiveShare(participant, shareId);
+    const own = await requireActiveShare(openHome, shareId);
     // An invitation is useless while the storage nodes lack its listing.
-    if (!isSent(participant, own.stored)) await sendListing(participant, newestListing(own.stored).listingId);
-    return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
+    if (!isSent(openHome, own.stored)) await sendListing(openHome, newestListing(own.stored).listingId);
+    return { ...(await writeInvitation(openHome, own, file)), ...(await currentView(own.share.shareId)) };
   };
 
   const add = async (choice: FeedShareChoice, name: string, caller: Caller, agreed?: SharePlanView) => {
@@ -95,18 +95,18 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     const { listingId } = newestListing(stored);
     if (share.confirmed !== null && share.confirmed.partner !== partner)
       throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
-    const epoch = await ensureEpoch(participant);
-    await storeShare(participant, listingId, { ...share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
+    const epoch = await ensureEpoch(openHome);
+    await storeShare(openHome, listingId, { ...share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
     member.changed('feeds');
     await selling.announcePartners(listingId);
   };
 
   const confirm = async (request: RequestOf<'share.confirm'>) => {
     // Fetch the newest listing first, so a home from a backup learns if the share has ended since.
-    await currentListing(participant, newestListing((await requireShare(participant, request.shareId)).stored).listingId);
-    const own = await requireActiveShare(participant, request.shareId);
+    await currentListing(openHome, newestListing((await requireShare(openHome, request.shareId)).stored).listingId);
+    const own = await requireActiveShare(openHome, request.shareId);
     const { shareId, confirmed } = own.share;
-    const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
+    const partner = await openHome.index.reading(async () => identifyPartner(openHome, own, await selling.readBook(), request));
     // A code proves who the partner is.
     // A confirmed name proves that only if the authorities are honest, so such a partner is marked as vouched for.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
@@ -117,25 +117,25 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   return {
     async addConfirmed(choice, name, partner, caller) {
       const shareId = await add(choice, name, caller);
-      const own = await requireActiveShare(participant, shareId);
+      const own = await requireActiveShare(openHome, shareId);
       await confirming(() => storePartner(own, partner));
       return { listingId: newestListing(own.stored).listingId, shareId };
     },
     handlers: {
       'share.plan': async (choice) => (await plan(choice)).view,
       'share.add': async (request, caller) => {
-        requireAdmissionFits(participant, request);
+        requireAdmissionFits(openHome, request);
         return save(await add(request, request.with, caller), request);
       },
       'share.make': async (request, caller) => ({ shareId: await add(request, request.with, caller, request.agreed) }),
       'share.save': async (request) => {
-        requireAdmissionFits(participant, request);
+        requireAdmissionFits(openHome, request);
         return save(request.shareId, request);
       },
-      'share.list': async () => viewsOf(await ownShares(participant)),
+      'share.list': async () => viewsOf(await ownShares(openHome)),
       'share.confirm': (request) => confirming(() => confirm(request)),
       'share.end': async ({ shareId }) => {
-        const { stored, share } = await requireShare(participant, shareId);
+        const { stored, share } = await requireShare(openHome, shareId);
         await selling.endShare(newestListing(stored).listingId, share.shareId);
         return currentView(share.shareId);
       },
@@ -154,20 +154,20 @@ function requireConsistent(choice: ShareChoice): void {
     throw shareError('SHARE_INVALID', say`You can choose series, a period and rows only when you share a source.`);
 }
 
-async function ownShares(participant: LocalHome): Promise<OwnShare[]> {
-  const all = (await storedListings(participant)).flatMap((stored) => sharesOf(stored).map((share) => ({ stored, share })));
+async function ownShares(openHome: LocalHome): Promise<OwnShare[]> {
+  const all = (await storedListings(openHome)).flatMap((stored) => sharesOf(stored).map((share) => ({ stored, share })));
   return all.sort((left, right) => right.share.createdAtMs - left.share.createdAtMs);
 }
 
 const isEnded = ({ stored, share }: OwnShare) => hasShareEnded(newestListing(stored), share.shareId);
 
-async function requireShare(participant: LocalHome, typed: string): Promise<OwnShare> {
+async function requireShare(openHome: LocalHome, typed: string): Promise<OwnShare> {
   const describe = (own: OwnShare) => ({ shareId: own.share.shareId, label: own.share.with, isEnded: isEnded(own) });
-  return findShare(await ownShares(participant), typed, describe);
+  return findShare(await ownShares(openHome), typed, describe);
 }
 
-async function requireActiveShare(participant: LocalHome, typed: string): Promise<OwnShare> {
-  const own = await requireShare(participant, typed);
+async function requireActiveShare(openHome: LocalHome, typed: string): Promise<OwnShare> {
+  const own = await requireShare(openHome, typed);
   if (isEnded(own)) throw shareError('SHARE_ENDED', say`This share has ended.`, say`Share the data again.`);
   return own;
 }

@@ -13,7 +13,7 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
 import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { BookState } from '../listings/book.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -33,11 +33,11 @@ interface Asker {
  * Lists the members who have asked for a share's data, newest first.
  * Only those whose request proves that they hold the invitation can be confirmed.
  */
-export function listAskers(participant: LocalHome, { stored, share }: OwnShare, book: BookState | undefined): Asker[] {
+export function listAskers(openHome: LocalHome, { stored, share }: OwnShare, book: BookState | undefined): Asker[] {
   const askers = new Map<Hex, Asker>();
   for (const { requests } of book?.listings.get(newestListing(stored).listingId)?.accounts.values() ?? [])
     for (const request of requests) {
-      const claimed = validClaim(participant, stored, request);
+      const claimed = validClaim(openHome, stored, request);
       if (claimed !== undefined && claimed.share.shareId !== share.shareId) continue;
       const address = claimed?.claimant ?? request.buyer;
       const canBeConfirmed = claimed !== undefined || askers.get(address)?.canBeConfirmed === true;
@@ -46,38 +46,38 @@ export function listAskers(participant: LocalHome, { stored, share }: OwnShare, 
   return [...askers.values()].sort((left, right) => right.atMs - left.atMs);
 }
 
-export async function shareView({ participant }: Member, selling: Selling, own: OwnShare): Promise<ShareView> {
+export async function shareView({ openHome }: MemberContext, selling: Selling, own: OwnShare): Promise<ShareView> {
   const { stored, share } = own;
   const { shareId, confirmed } = share;
   const listing = newestListing(stored);
   const { listingId, title, feed } = listing;
   const book = await selling.readBook();
-  const askers = listAskers(participant, own, book).filter(({ address }) => address !== confirmed?.partner);
+  const askers = listAskers(openHome, own, book).filter(({ address }) => address !== confirmed?.partner);
   const addresses = [...askers.map(({ address }) => address), ...(confirmed ? [confirmed.partner] : [])];
-  const names = await confirmedNames(participant, { addresses });
+  const names = await confirmedNames(openHome, { addresses });
   const nameOf = (address: Hex) => names.find((name) => name.address === address) ?? null;
 
   const sold = book?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
-  const recorded = await recordedDeliveries(participant, listingId, shareId);
+  const recorded = await recordedDeliveries(openHome, listingId, shareId);
   const delivered = new Set([...sold, ...(recorded?.list() ?? [])]);
-  const openOffers = book === undefined ? 0 : await countOpenOffers(participant, own, book, sold);
+  const openOffers = book === undefined ? 0 : await countOpenOffers(openHome, own, book, sold);
   const stateOf = (epoch: string | null): ShareView['state'] => {
-    if (hasShareEnded(listing, shareId)) return book !== undefined && openOffers === 0 && isSent(participant, stored) ? 'ended' : 'ending';
+    if (hasShareEnded(listing, shareId)) return book !== undefined && openOffers === 0 && isSent(openHome, stored) ? 'ended' : 'ending';
     if (confirmed !== null) return confirmed.epoch === epoch ? 'active' : 'restored';
     return askers.some(({ canBeConfirmed }) => canBeConfirmed) ? 'asking' : 'invited';
   };
-  const state = stateOf(await loadEpoch(participant));
-  const price = acceptedPrice(own, book, participant);
+  const state = stateOf(await loadEpoch(openHome));
+  const price = acceptedPrice(own, book, openHome);
   const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? null);
-  const readDelivery = () => (book === undefined ? unknown : deliveryOf(participant, own, book, { price, obstacle }));
+  const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle }));
 
   return {
     shareId,
-    inDelegate: participant.delegate !== undefined,
+    inDelegate: openHome.delegate !== undefined,
     listingId,
     with: share.with,
     sealed: listing.sealedData === true,
-    readers: listing.sealedData ? ownerReaders(participant, own) : unsealedReaders(price),
+    readers: listing.sealedData ? ownerReaders(openHome, own) : unsealedReaders(price),
     kind: feed === null ? 'dataset' : 'feed',
     title,
     price,
@@ -98,31 +98,31 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
   };
 }
 
-function ownerReaders(participant: LocalHome, { stored, share }: OwnShare): ShareReadersView {
-  return sealedReaders(audienceOfShare(participant, stored, share), 'owner', share.with || say`your partner`);
+function ownerReaders(openHome: LocalHome, { stored, share }: OwnShare): ShareReadersView {
+  return sealedReaders(audienceOfShare(openHome, stored, share), 'owner', share.with || say`your partner`);
 }
 
 /** Returns the price that the partner has accepted. It stays in force until the partner accepts a new one. */
-function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined, participant: LocalHome): string {
+function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined, openHome: LocalHome): string {
   const newest = newestListing(stored);
   const versions = [...(book?.listings.get(newest.listingId)?.accounts.values() ?? [])]
     .flatMap(({ requests }) => requests.slice(-1))
-    .flatMap((request) => validClaim(participant, stored, request) ?? [])
+    .flatMap((request) => validClaim(openHome, stored, request) ?? [])
     .filter((claimed) => claimed.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner)
     .map(({ version }) => version);
   return (stored.versions.findLast(({ listing }) => versions.includes(listing.version))?.listing ?? newest).price;
 }
 
 /** Counts a share's open offers, including drafts and offers that the local index of the chain has not seen yet. */
-async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
+async function countOpenOffers(openHome: ReadingHome, own: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
   const { stored, share } = own;
   const { listingId } = newestListing(stored);
   const running = [...book.running.values()].filter((offer) => offer.listingId === listingId);
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;
-  for (const sale of await sales(participant)) {
+  for (const sale of await sales(openHome)) {
     if (sale.listed?.listingId !== listingId || sale.state === 'ended' || book.running.has(sale.offerId)) continue;
     if (sold.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
-    if ((await orderOfSale(participant, sale))?.order.share?.id === share.shareId) count++;
+    if ((await orderOfSale(openHome, sale))?.order.share?.id === share.shareId) count++;
   }
   return count;
 }

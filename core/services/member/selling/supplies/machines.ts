@@ -59,7 +59,7 @@ export async function addMachine(context: SupplyContext, supply: Supply, request
   const known = findMachine(supply, request.machine);
   if (known !== undefined && (await supply.stateOfMachine(known)) !== 'ended') return;
   const { maker, terms } = supply.file.fleet;
-  await saveTerms(context.member.participant, terms);
+  await saveTerms(context.member.openHome, terms);
   const skipped = await earlierPauses(context, supply, request);
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
   await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
@@ -67,7 +67,7 @@ export async function addMachine(context: SupplyContext, supply: Supply, request
 
 /** Returns the machine's earlier feeds from this source, also under other invitations. */
 async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source }: MachineChoice): Promise<StoredFeed[]> {
-  const supplied = (await member.participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+  const supplied = (await member.openHome.records(supplyDocument)).flatMap(({ machines }) => machines);
   const named = supplied.filter(({ name }) => nameKey(name) === nameKey(machine));
   return named.map(({ listingId }) => feeds.find(listingId)[1].stored).filter((feed) => feed.source === source);
 }
@@ -79,7 +79,7 @@ async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source 
 async function earlierPauses(context: SupplyContext, { template }: Supply, request: MachineChoice): Promise<[number, number][]> {
   const pauses: [number, number][] = [];
   for (const { listingId, cadence } of await earlierFeeds(context, request)) {
-    const { versions } = await requireListing(context.member.participant, listingId);
+    const { versions } = await requireListing(context.member.openHome, listingId);
     for (const [first, last] of versions.flatMap(({ listing }) => listing.skipped ?? []))
       pauses.push([
         periodAt(template.cadence, periodRange(cadence, first).fromMs),
@@ -104,7 +104,7 @@ async function pauseWarnings(context: SupplyContext, request: MachineChoice): Pr
 
 async function shareChoiceOf(context: SupplyContext, supply: Supply, request: MachineChoice): Promise<ShareChoice> {
   const { template, file } = supply;
-  const { machine: name, source, fromMs = context.member.participant.clock.nowMs() } = request;
+  const { machine: name, source, fromMs = context.member.openHome.clock.nowMs() } = request;
   if (!isMachineName(name)) throw invalid(say`A machine's name has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
   const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
   if (request.columns.length > series.length) throw invalid(say`A machine can supply only the columns of the template, each once.`);
@@ -131,7 +131,7 @@ function requireMatch(columns: readonly MatchedColumn[], title: string): Matched
 }
 
 function requireSameMatching(present: MatchedMachine, source: string, chosen: readonly MatchedColumn[]): void {
-  if (present.source === source && chosen.every(({ series }, place) => series === (present.columns[place]?.series ?? null))) return;
+  if (present.source === source && chosen.every(({ series }, position) => series === (present.columns[position]?.series ?? null))) return;
   throw shareError(
     'MACHINE_EXISTS',
     say`You supply the machine "${present.name}" already, with other series.`,
@@ -162,7 +162,7 @@ async function requireRoom(supply: Supply): Promise<void> {
 async function feedNameOf({ member, feeds }: SupplyContext, { template, supplyId }: Supply, machine: string): Promise<string> {
   const name = `${machine} (${template.name.slice(0, 40).toWellFormed().trim()})`;
   const holder = feeds.running().find((feed) => feed.name === name);
-  const supplied = (await member.participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+  const supplied = (await member.openHome.records(supplyDocument)).flatMap(({ machines }) => machines);
   return supplied.some(({ listingId }) => listingId === holder?.listingId) ? `${name} ${supplyId.slice(2, 10)}` : name;
 }
 
@@ -174,16 +174,16 @@ export async function answerColumns(context: SupplyContext, supply: Supply, requ
   const machine = requireMachine(supply, request.machine);
   const present = matchingOf(context.feeds, machine).columns;
   const { columns } = supply.template;
-  const places = request.columns.map(({ title, series }) => {
-    const place = columns.findIndex((column) => column.title === title);
-    if (place < 0) throw invalid(say`The template has no column "${title}".`);
-    if ((present[place]?.series ?? series) !== series)
+  const positions = request.columns.map(({ title, series }) => {
+    const position = columns.findIndex((column) => column.title === title);
+    if (position < 0) throw invalid(say`The template has no column "${title}".`);
+    if ((present[position]?.series ?? series) !== series)
       throw invalid(say`The column "${title}" has a series already.`, say`To change it, end the machine, and supply it again.`);
-    return place;
+    return position;
   });
-  const answered = columns.slice(0, Math.max(present.length, ...places.map((place) => place + 1)));
+  const answered = columns.slice(0, Math.max(present.length, ...positions.map((position) => position + 1)));
   for (const { title } of answered.slice(present.length)) requireMatch(request.columns, title);
-  const addColumns = request.columns.filter(({ series }, at) => series !== null && !present[places[at] as number]?.series);
+  const addColumns = request.columns.filter(({ series }, at) => series !== null && !present[positions[at] as number]?.series);
   if (addColumns.length === 0 && answered.length === present.length) return;
   const template = { ...supply.template, columns: answered };
   await context.feeds.handlers['feed.change']({ name: machine.listingId, template, addColumns }, caller);

@@ -34,7 +34,7 @@ import { Supply, type SupplyContext } from './supply.ts';
 import { describeSupply } from './views.ts';
 
 export async function openSupplies(context: SupplyContext): Promise<Supplies> {
-  return new Supplies(context, await context.member.participant.records(supplyDocument));
+  return new Supplies(context, await context.member.openHome.records(supplyDocument));
 }
 
 export class Supplies implements Feature<'supply.'> {
@@ -130,16 +130,16 @@ export class Supplies implements Feature<'supply.'> {
 
   /** Parses an invitation, and checks that it fits this home. If `isTrusted` is true, the user need not enter the maker's code. */
   async #read(text: string): Promise<{ readonly supply: Supply; readonly isTrusted: boolean }> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { template, ...file } = readFleetInvitation(text);
     const { maker, machinesMax } = file.fleet;
-    requireSameNetwork(participant, file.network);
-    if (participant.pseudonyms.some(({ address }) => address === maker))
+    requireSameNetwork(openHome, file.network);
+    if (openHome.pseudonyms.some(({ address }) => address === maker))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your customer.`);
     const supply = new Supply(this.#context, {
       version: 1,
       invitation: fleetInvitationText({ ...file, admission: undefined }),
-      acceptedAtMs: participant.clock.nowMs(),
+      acceptedAtMs: openHome.clock.nowMs(),
       viaDelegate: false,
       signerIndex: null,
       letter: { version: 1, bound: null, secondUses: [], isWithdrawn: false, template, machinesMax, decisions: [] },
@@ -161,14 +161,14 @@ export class Supplies implements Feature<'supply.'> {
    * The mandate replaces the maker's code, so it must be signed by the pseudonym that funds the delegate.
    */
   async #requireOwnMandate({ customer }: Supply, delegate: Hex): Promise<void> {
-    const { participant } = this.#context.member;
-    if (participant.delegate === undefined || delegate !== participant.keysOf(FLEET_PSEUDONYM).account.address)
+    const { openHome } = this.#context.member;
+    if (openHome.delegate === undefined || delegate !== openHome.keysOf(FLEET_PSEUDONYM).account.address)
       throw shareError(
         'INVITATION_OF_DELEGATE',
         say`This invitation is signed for the delegate ${delegate}.`,
         say`Accept it in the home of that delegate.`,
       );
-    const [funder = participant.delegate.payout] = await predecessorsIn(participant.documents);
+    const [funder = openHome.delegate.payout] = await predecessorsIn(openHome.documents);
     if (customer !== funder)
       throw shareError(
         'INVITATION_FALSE',
@@ -178,7 +178,7 @@ export class Supplies implements Feature<'supply.'> {
   }
 
   async #store({ invitation, code, viaDelegate = false }: RequestOf<'supply.accept'>): Promise<Supply> {
-    const { participant, changed } = this.#context.member;
+    const { openHome, changed } = this.#context.member;
     const { supply, isTrusted } = await this.#read(invitation);
     if (!isTrusted || code !== undefined) requireMakerCode(supply.file.fleet.maker, code);
     const known = this.#stored(supply);
@@ -193,8 +193,8 @@ export class Supplies implements Feature<'supply.'> {
       return known;
     }
     supply.record = { ...supply.record, viaDelegate };
-    await participant.membership.noteSeals();
-    await participant.documents.save(supplyDocument(supply.supplyId), supply.record);
+    await openHome.membership.noteSeals();
+    await openHome.documents.save(supplyDocument(supply.supplyId), supply.record);
     this.#keep(supply);
     changed('shares');
     return supply;
@@ -205,8 +205,8 @@ export class Supplies implements Feature<'supply.'> {
    * The pseudonym that funds the delegate signs it, because the delegate knows no other pseudonym of its member.
    */
   async #handOver(supply: Supply, delegate: Hex) {
-    const { participant } = this.#context.member;
-    const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
+    const { openHome } = this.#context.member;
+    const record = (await delegatesIn(openHome.documents)).find(({ address, state }) => address === delegate && state === 'working');
     if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
     const { pseudonymIndex } = record;
     await taskOf(supply).mutex(async () => {
@@ -222,7 +222,7 @@ export class Supplies implements Feature<'supply.'> {
       await supply.save({ signerIndex: pseudonymIndex });
     });
     const { file } = supply;
-    const signature = signFleetMandate(participant.keysOf(pseudonymIndex).account, file.fleet, delegate);
+    const signature = signFleetMandate(openHome.keysOf(pseudonymIndex).account, file.fleet, delegate);
     return { invitation: fleetInvitationText({ ...file, mandate: { delegate, signature } }) };
   }
 

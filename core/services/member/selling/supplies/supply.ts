@@ -30,7 +30,7 @@ import { newestListing } from '../../home/listing-records.ts';
 import { digestOf, FLEET_PSEUDONYM, hasRole, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
 import { readLetters, sendLetter } from '../../market/mailboxes.ts';
 import { enrolIfApproved } from '../../membership/identity/renewal.ts';
-import type { Member } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
 import { knownListing, requireListing } from '../listings/own-listings.ts';
@@ -39,7 +39,7 @@ import type { Shares } from '../shares/shares.ts';
 import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 
 export interface SupplyContext {
-  readonly member: Member;
+  readonly member: MemberContext;
   readonly sources: Sources;
   readonly feeds: OpenFeeds;
   readonly selling: Selling;
@@ -78,12 +78,12 @@ export class Supply {
   }
 
   async state(): Promise<SupplyView['state']> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { letter, viaDelegate } = this.record;
     if (letter.isWithdrawn) return 'withdrawn';
     if (isShutOut(letter, this.customer)) return 'taken';
-    if (participant.pseudonyms.length === 0) return 'joining';
-    if (!(await hasRole(participant, entityRoles.owner))) return 'needs-role';
+    if (openHome.pseudonyms.length === 0) return 'joining';
+    if (!(await hasRole(openHome, entityRoles.owner))) return 'needs-role';
     if (viaDelegate) return 'delegated';
     return letter.bound === null ? 'waiting' : 'bound';
   }
@@ -91,7 +91,7 @@ export class Supply {
   async save(change: Partial<SupplyRecord>): Promise<void> {
     const record = { ...this.record, ...change };
     if (isDeepStrictEqual(record, this.record)) return;
-    await this.#context.member.participant.documents.save(supplyDocument(this.supplyId), record);
+    await this.#context.member.openHome.documents.save(supplyDocument(this.supplyId), record);
     if (record.invitation !== this.record.invitation) this.file = readFleetInvitation(record.invitation);
     this.record = record;
     this.#context.member.changed('shares');
@@ -99,7 +99,7 @@ export class Supply {
 
   async stateOfMachine({ listingId, shareId }: SuppliedMachine): Promise<OfferedMachine['state']> {
     const { member, feeds } = this.#context;
-    if (hasShareEnded(newestListing(await requireListing(member.participant, listingId)), shareId)) return 'ended';
+    if (hasShareEnded(newestListing(await requireListing(member.openHome, listingId)), shareId)) return 'ended';
     return feeds.find(listingId)[1].stored.state;
   }
 
@@ -107,7 +107,7 @@ export class Supply {
   async end({ listingId, shareId }: SuppliedMachine, caller: CallContext): Promise<void> {
     const { member, feeds, selling } = this.#context;
     await selling.endShare(listingId, shareId);
-    const stored = await requireListing(member.participant, listingId);
+    const stored = await requireListing(member.openHome, listingId);
     if (sharesOf(stored).every((share) => hasShareEnded(newestListing(stored), share.shareId)))
       await feeds.handlers['feed.end']({ name: listingId }, caller);
   }
@@ -116,7 +116,7 @@ export class Supply {
   async round(caller: CallContext): Promise<number | null> {
     const { member } = this.#context;
     // Only a single command enrols a new member here. A running program has a separate task for that.
-    const isMember = member.participant.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
+    const isMember = member.openHome.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
     if (!isMember) return PAUSE_MS.joining;
     const isStored = this.record.letter.isWithdrawn || (await this.#read());
     const { letter, machines, viaDelegate } = this.record;
@@ -134,7 +134,7 @@ export class Supply {
   }
 
   get #author(): Hex {
-    return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account.address;
+    return this.#context.member.openHome.keysOf(FLEET_PSEUDONYM).account.address;
   }
 
   /**
@@ -144,14 +144,14 @@ export class Supply {
   get #mandate(): Hex | undefined {
     const index = this.record.signerIndex ?? FLEET_PSEUDONYM;
     if (index === FLEET_PSEUDONYM) return this.file.mandate?.signature;
-    return signFleetMandate(this.#context.member.participant.keysOf(index).account, this.file.fleet, this.#author);
+    return signFleetMandate(this.#context.member.openHome.keysOf(index).account, this.file.fleet, this.#author);
   }
 
   /** Reads the mailbox, and applies the maker's letter. Returns whether the storage nodes hold the last letter that this home sent. */
   async #read(): Promise<boolean> {
     const { sent } = this.record;
     const { fleet } = this.file;
-    const { letters, isStored } = await readLetters(this.#context.member.participant, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
+    const { letters, isStored } = await readLetters(this.#context.member.openHome, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
     const makers = letters.find(({ author }) => author === fleet.maker);
     if (makers !== undefined) await this.#take(makers);
     // The serial must match exactly. A home from a backup may find a later letter of its own, which names machines that it no longer has.
@@ -197,32 +197,32 @@ export class Supply {
 
   /** Sends the customer's letter, unless the storage nodes already hold the same one. Returns the machines that it lists. */
   async #write(isStored: boolean): Promise<OfferedMachine[]> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { fleet } = this.file;
     const { sent, opening } = this.record;
     const machines = await Promise.all(this.record.machines.map((machine) => this.#offer(machine)));
     const letter: CustomerLetter = { version: 1, mandate: this.#mandate, machines };
     const digest = digestOf(letter);
     if (isStored && digest === sent?.digest) return machines;
-    const box = await sealCustomerLetter(participant.random, fleet, this.#author, letter);
+    const box = await sealCustomerLetter(openHome.random, fleet, this.#author, letter);
     const options = { opening: opening ?? undefined, sentSerial: sent?.serial };
-    const { serial } = await sendLetter(participant, FLEET_PSEUDONYM, mailboxOf(fleet), box, options);
+    const { serial } = await sendLetter(openHome, FLEET_PSEUDONYM, mailboxOf(fleet), box, options);
     await this.save({ sent: { serial, digest } });
     return machines;
   }
 
   async #offer(machine: SuppliedMachine): Promise<OfferedMachine> {
-    const { participant } = this.#context.member;
+    const { openHome } = this.#context.member;
     const { name, listingId, shareId } = machine;
     const { columns } = matchingOf(this.#context.feeds, machine);
-    const stored = await requireListing(participant, listingId);
-    const { secret } = knownListing(participant, stored);
+    const stored = await requireListing(openHome, listingId);
+    const { secret } = knownListing(openHome, stored);
     assert(secret !== null, 'the listing of a share is unlisted');
     const fromMs = sharesOf(stored).find((share) => share.shareId === shareId)?.fromMs ?? null;
     return {
       name,
       state: await this.stateOfMachine(machine),
-      share: { shareId, key: keyOfShare(participant, stored, shareId), listingId, secret, fromMs },
+      share: { shareId, key: keyOfShare(openHome, stored, shareId), listingId, secret, fromMs },
       answered: columns.length,
       declined: columns.flatMap(({ series }, position) => (series === null ? position : [])),
     };

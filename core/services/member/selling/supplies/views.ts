@@ -36,7 +36,7 @@ export async function describeSupply(context: SupplyContext, supply: Supply): Pr
 async function describeMachine({ member, feeds, selling }: SupplyContext, supply: Supply, machine: SuppliedMachine) {
   const { name, listingId, shareId } = machine;
   const { columns } = matchingOf(feeds, machine);
-  const stored = await requireListing(member.participant, listingId);
+  const stored = await requireListing(member.openHome, listingId);
   const share = sharesOf(stored).find((each) => each.shareId === shareId);
   assert(share !== undefined, 'a machine is stored after its share');
   const view = await shareView(member, selling, { stored, share });

@@ -8,7 +8,7 @@ import { hash } from 'node:crypto';
 import type { AboutView, Topic } from '../../../../operations/shapes.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Member, MemberEvents, MemberHost } from '../member.ts';
+import type { MemberContext, MemberEvents, MemberHost } from '../member.ts';
 import { describeProgress } from '../progress.ts';
 import type { AgendaPorts, JobView } from './agenda.ts';
 import type { JobName } from './stored-jobs.ts';
@@ -24,12 +24,12 @@ const topicsByKind: Readonly<Record<JobName['kind'], readonly Topic[]>> = {
 type Work = MemberEvents['work'];
 
 /** Returns the agenda's `onChange` callback. If a run changes nothing, the windows are not asked to reload. */
-export function jobReporter(participant: LocalHome, host: MemberHost, changed: Member['changed']): AgendaPorts['onChange'] {
+export function jobReporter(openHome: LocalHome, host: MemberHost, changed: MemberContext['changed']): AgendaPorts['onChange'] {
   const shown = new Set<string>();
   /** The jobs whose last reported state is not the usual wait for another party. */
   const unusual = new Set<string>();
   return (name, view) => {
-    const id = workId(participant, name);
+    const id = workId(openHome, name);
     const work = workView(id, name, view, shown);
     if (work !== undefined) host.notify('work', work);
 

@@ -4,10 +4,10 @@
  * The health check uses the result to recognise when an outage of the network is the cause of a problem.
  */
 import type { ConnectionPartView } from '../../../../operations/connection.ts';
-import type { Member } from '../member.ts';
+import type { MemberContext } from '../member.ts';
 
-export async function neededParts({ participant, health }: Member, kind: 'feed' | 'subscription'): Promise<ConnectionPartView[]> {
-  const { connection } = participant;
+export async function neededParts({ openHome, health }: MemberContext, kind: 'feed' | 'subscription'): Promise<ConnectionPartView[]> {
+  const { connection } = openHome;
   const { chain, authorities, storage } = health.isActive ? await connection.recentView() : connection.view();
   // `limited` storage is no problem for a subscription, because enough storage nodes still answer to deliver data.
   return kind === 'subscription' && storage.state === 'limited' ? [chain, authorities] : [chain, authorities, storage];

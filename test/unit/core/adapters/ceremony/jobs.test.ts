@@ -30,7 +30,7 @@ import {
 } from '../../../../../core/adapters/ceremony/points.ts';
 import { readCheckedPowers } from '../../../../../core/adapters/ceremony/powers-check.ts';
 import { allSeries, chainSection, powersSection } from '../../../../../core/adapters/ceremony/powers-file.ts';
-import { piecesOf, readSections, sectionOf, words } from '../../../../../core/adapters/ceremony/section-file.ts';
+import { encodeUint32s, piecesOf, readSections, sectionOf } from '../../../../../core/adapters/ceremony/section-file.ts';
 import { checkTranscript } from '../../../../../core/adapters/ceremony/transcript.ts';
 import { jsonOf } from '../../../../../core/adapters/proving/blinding.ts';
 import { singleThreadedCurve } from '../../../../../core/adapters/proving/snarkjs-prover.ts';
@@ -162,7 +162,7 @@ describe('phase 1', () => {
     ] as const) {
       const known = [...publicFiles, { power: 2, algorithm, hash: await hashOf(readFileSync(path)) }];
       expect(await readCheckedPowers(arithmetic, path, known)).toMatchObject({ power: 2, chains: null });
-      const damaged = await changed(path, 'ptau', overwriteEnd(powersSection.beta2, words(1)));
+      const damaged = await changed(path, 'ptau', overwriteEnd(powersSection.beta2, encodeUint32s(1)));
       await expect(readCheckedPowers(arithmetic, damaged, known)).rejects.toThrow('not one of the public files');
     }
     await expect(check(path)).rejects.toThrow('not one of the public files');
@@ -219,7 +219,9 @@ describe('phase 1', () => {
   it('refuses a file that is missing, truncated or malformed', async () => {
     await expect(check(file('missing'))).rejects.toMatchObject({ code: 'CEREMONY_FILE_UNREADABLE' });
     await expect(check(written(readFileSync(powers).subarray(0, -1)))).rejects.toThrow('incomplete');
-    await expect(check(await changed(open, 'ptau', overwriteEnd(powersSection.header, words(255, 255))))).rejects.toThrow('malformed');
+    await expect(check(await changed(open, 'ptau', overwriteEnd(powersSection.header, encodeUint32s(255, 255))))).rejects.toThrow(
+      'malformed',
+    );
     await expect(check(await changed(open, 'ptau', (sections) => sections.delete(chainSection.beta)))).rejects.toThrow('malformed');
   });
 
@@ -249,7 +251,7 @@ describe('phase 2', () => {
   });
 
   it.each(Object.entries(keySection))('refuses a key whose section %s is changed or missing', async (_, id) => {
-    await expectRefusal(await changed(first, 'zkey', overwriteEnd(id, words(2))));
+    await expectRefusal(await changed(first, 'zkey', overwriteEnd(id, encodeUint32s(2))));
     await expectRefusal(await changed(first, 'zkey', (sections) => sections.delete(id)));
   });
 
@@ -260,7 +262,7 @@ describe('phase 2', () => {
     ['another delta in G1', (key) => sectionOf(key, keySection.header).set(curve.G1.gAffine, headerOffset.delta1)],
     ['another alpha', (key) => sectionOf(key, keySection.header).set(curve.G1.gAffine, headerOffset.alpha1)],
     ['a contribution that was not applied', (key) => key.set(keySection.chain, fromHex(afterBob.transcript))],
-    ['an extra section', (key) => key.set(11, words(0))],
+    ['an extra section', (key) => key.set(11, encodeUint32s(0))],
   ])('refuses a key with %s', async (_, change) => {
     await expectRefusal(await changed(file('ada'), 'zkey', change));
   });
@@ -268,8 +270,8 @@ describe('phase 2', () => {
   it('refuses a truncated key, trailing bytes and a repeated section', async () => {
     const key = readFileSync(first);
     await expectRefusal(written(key.subarray(0, -1)));
-    await expectRefusal(written(key, words(0)));
-    await expectRefusal(written(key, words(keySection.protocol, 4, 0, 1)));
+    await expectRefusal(written(key, encodeUint32s(0)));
+    await expectRefusal(written(key, encodeUint32s(keySection.protocol, 4, 0, 1)));
   });
 
   it.each(['', 'two\nlines', 'ü'.repeat(128)])("refuses an invalid contributor's name (case %#)", async (name) => {

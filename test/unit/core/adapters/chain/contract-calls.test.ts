@@ -6,7 +6,7 @@ import { decodeEvent } from '../../../../../core/adapters/chain/contract-calls.t
 function sample(type: string, name: string): unknown {
   if (type === 'string') return `\ufeff${name} in °C 🌡`.repeat(5);
   const length = Number(/\[(\d+)]$/.exec(type)?.[1]);
-  if (length > 0) return Array.from({ length }, (_, place) => sample('uint256', name + place));
+  if (length > 0) return Array.from({ length }, (_, index) => sample('uint256', name + index));
   if (type === 'bytes32') return id(name);
   return type === 'address' ? id(name).slice(0, 42) : BigInt.asUintN(Number(type.slice(4)), BigInt(id(name)));
 }

@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ZeroAddress, ZeroHash } from 'ethers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { loadContractArtifact } from '../../../../../core/adapters/chain/contract-artifacts.ts';
-import { asking, logsUpTo } from '../../../../../core/adapters/chain/contract-events.ts';
+import { logsUpTo, withChainErrors } from '../../../../../core/adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../../../core/adapters/chain/ethers-authorities.ts';
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
@@ -114,7 +114,7 @@ test('reports a node that stays busy as busy, fails the queued calls with it, an
   let calls = 0;
   let isBusy = true;
   const provider = await nodeThat(() => (++calls && isBusy ? { status: 429 } : { result: '0x7' }));
-  const height = asking(() => provider.getBlockNumber());
+  const height = withChainErrors(() => provider.getBlockNumber());
   for (const outcome of await Promise.allSettled(Array.from({ length: 200 }, height)))
     expect(outcome).toMatchObject({ reason: { code: 'CHAIN_UNREACHABLE', data: { busy: true }, message: expect.stringMatching(/busy/) } });
   expect(calls).toBeLessThan(100);

@@ -129,8 +129,8 @@ test('a changed byte of an archived document prevents a backup', async () => {
   const stored = readFileSync(join(store.folder, 'bought-10.sealed')).subarray(-16);
   await archiveDeliveries(store, deliveries);
   const bytes = readFileSync(archive.path);
-  const place = bytes.indexOf(stored);
-  bytes.writeUInt8(bytes.readUInt8(place) ^ 1, place);
+  const index = bytes.indexOf(stored);
+  bytes.writeUInt8(bytes.readUInt8(index) ^ 1, index);
   writeFileSync(archive.path, bytes);
   await expect(copyArchive(archive.path, join(root, 'copy'))).rejects.toThrow('bought-10.sealed is damaged');
   await expectWhole(['1', '2']);

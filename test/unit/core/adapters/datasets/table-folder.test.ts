@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { payloadOf, withTable, writeTableFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { readTable } from '../../../../../core/dataset/import/reading.ts';
-import { fillTable, type TableRoom } from '../../../../../core/dataset/import/rows/filled-table.ts';
+import { fillTable, type TableDestination } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { keyed } from '../../../../kit/crypto/folder-keys.ts';
 import { textSource } from '../../../../kit/tables/text-source.ts';
 
@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const text = 'time,state\n2024-01-01T00:00:00Z,confidential\n2024-01-02T00:00:00Z,off\n';
-const fill = async (room: TableRoom) => fillTable(await readTable(textSource(text)), {}, room);
+const fill = async (room: TableDestination) => fillTable(await readTable(textSource(text)), {}, room);
 const original = (last: () => void) => ({
   name: 'a.csv',
   async *pieces() {

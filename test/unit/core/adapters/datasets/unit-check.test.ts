@@ -8,14 +8,14 @@ import { TableDatasets } from '../../../../../core/adapters/datasets/table-datas
 import { describeFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { misreadUnits, misreadWords } from '../../../../../core/dataset/units/misread.ts';
+import { describeMisreadUnit, misreadUnits } from '../../../../../core/dataset/units/misread.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'unit-check-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
 const found = (title: string, unit: string) =>
-  misreadUnits([{ kind: 'number', title, unit, decimals: 0, rounded: false }], () => []).map((each) => english(misreadWords(each)));
+  misreadUnits([{ kind: 'number', title, unit, decimals: 0, rounded: false }], () => []).map((each) => english(describeMisreadUnit(each)));
 
 test.each([
   ['Flow (ML/d)', 'mL/d', 'in mL/d, but the file says "ML/d"'],
@@ -46,8 +46,8 @@ test.each([
 
 test('names a time zone with several meanings', () => {
   const time = (zone: string) => ({ kind: 'time', title: 'time', unit: 's', decimals: 0, rounded: false, zone }) as const;
-  const words = misreadUnits([time('BST'), time('Europe/London')], () => []).map((each) => english(misreadWords(each)));
-  expect(words).toEqual([expect.stringContaining('"BST" was read as Asia/Dhaka')]);
+  const args = misreadUnits([time('BST'), time('Europe/London')], () => []).map((each) => english(describeMisreadUnit(each)));
+  expect(args).toEqual([expect.stringContaining('"BST" was read as Asia/Dhaka')]);
 });
 
 test('compares with the rows of the original file, until the owner confirms the units', async () => {
@@ -61,7 +61,7 @@ test('compares with the rows of the original file, until the owner confirms the 
   expect(await tables.misreadUnits(id)).toEqual([]);
 
   // An older importer left these units, and no result of a check.
-  const columns = document.columns.map((column, place) => ({ ...column, unit: ['s', 'bar', 'W'][place] as string }));
+  const columns = document.columns.map((column, index) => ({ ...column, unit: ['s', 'bar', 'W'][index] as string }));
   await describeFolder(tables.ownFiles(id), { ...document, columns });
   rmSync(join(tables.ownFolder(id), 'misread-units.json'));
   expect(await tables.misreadUnits(id)).toEqual([

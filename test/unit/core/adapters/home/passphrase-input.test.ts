@@ -50,7 +50,7 @@ describe('from a file descriptor', () => {
 
   test('orders the numbered words of a phrase in columns, and skips empty lines', async () => {
     const path = join(folder, 'columns');
-    const row = (line: number) => [line, line + 12].map((place) => `${place + 1}.\t${words[(place + 12) % 24]}`).join('\t');
+    const row = (line: number) => [line, line + 12].map((index) => `${index + 1}.\t${words[(index + 12) % 24]}`).join('\t');
     await writeFile(path, `\n${Array.from({ length: 12 }, (_, line) => row(line)).join('\r\n\r\n')}`);
     const fd = openSync(path, 'r');
     try {

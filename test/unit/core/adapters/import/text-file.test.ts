@@ -60,7 +60,7 @@ describe('the answers of the user', () => {
   });
 
   const otherOption = ({ answers, choices, suggested }: Reading['questions'][number]): ImportOptions =>
-    answers.find((_, place) => english(choices[place] as LocalizedText) !== english(suggested)) ?? {};
+    answers.find((_, index) => english(choices[index] as LocalizedText) !== english(suggested)) ?? {};
 });
 
 describe('encodings', () => {

@@ -16,14 +16,14 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 function folderOf(...files: readonly string[]): string {
   const folder = mkdtempSync(join(root, 'files-'));
-  for (const [place, text] of files.entries()) writeFileSync(join(folder, `${'abc'[place]}.csv`), text);
+  for (const [index, text] of files.entries()) writeFileSync(join(folder, `${'abc'[index]}.csv`), text);
   return folder;
 }
 
 const read = (text: string, options: ImportOptions = {}) => inspectTable(folderOf(text), {}, options);
 const lines = (count: number, line: (row: number) => string) => Array.from({ length: count }, (_, row) => `${line(row)}\n`).join('');
 /** Returns `header` and six copies of `row`, in which `§` counts from 1. */
-const table = (header: string, row: string) => `${header}\n${lines(6, (place) => row.replaceAll('§', String(place + 1)))}`;
+const table = (header: string, row: string) => `${header}\n${lines(6, (index) => row.replaceAll('§', String(index + 1)))}`;
 const asked = ({ questions }: Reading) => questions.map(({ topic }) => topic[0]).filter((kind) => kind !== 'zone');
 const span = ({ time }: Reading) => time && `${time.first} ${time.last}`;
 const sensors = ({ series, columns }: Reading) =>

@@ -25,15 +25,15 @@ const msOf = (second: number) => T + 1000 * second;
 
 /** All times are seconds after T. The journal's clock starts at `latest`. */
 function scene(latest = 86_400) {
-  const place = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
+  const location = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
   const clock = { ms: msOf(latest) };
   const writer = new JournalWriter(
-    place,
+    location,
     { keepDays: 30, keepBytes: 1e9, neededFrom: null },
     { wallMs: () => clock.ms, steadyMs: () => 0 },
   );
   const holding = new ValueHolder();
-  const reader = new Journal(place);
+  const reader = new Journal(location);
   let batch = writer.batch();
   const made = {
     clock,

@@ -17,23 +17,24 @@ const HOUR = 3_600_000;
 const DAY = 86_400_000;
 
 function scene(retention: Partial<Retention> = {}) {
-  const place = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
+  const location = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
   const clock = { wall: T + DAY, steady: 0 };
   const clocks = { wallMs: () => clock.wall, steadyMs: () => clock.steady };
-  const open = () => new JournalWriter(place, { keepDays: 30, keepBytes: 1e9, neededFrom: null, ...retention }, clocks);
+  const open = () => new JournalWriter(location, { keepDays: 30, keepBytes: 1e9, neededFrom: null, ...retention }, clocks);
   const made = {
-    place,
+    location,
     clock,
     open,
     writer: open(),
-    reader: new Journal(place),
+    reader: new Journal(location),
     async write(...readings: (readonly [name: string, afterMs: number, value: ReadingValue, ns?: number])[]) {
       const batch = made.writer.batch();
       for (const [name, ms, value, ns = 0] of readings) batch.add({ name, unit: null, origin: '' }, T + ms, ns, value);
       await made.writer.store(batch);
     },
     values: async (name = 'a', from = 0, to = 100 * DAY) => (await made.reader.read([name], T + from, T + to))[0]?.values,
-    files: (ending = '.readings') => readdirSync(place.folder).flatMap((name) => (name.endsWith(ending) ? join(place.folder, name) : [])),
+    files: (ending = '.readings') =>
+      readdirSync(location.folder).flatMap((name) => (name.endsWith(ending) ? join(location.folder, name) : [])),
   };
   return made;
 }
@@ -97,7 +98,7 @@ test('a tail that is torn at any byte loses only its own batch', async () => {
   const whole = readFileSync(path);
   for (let length = 0; length < whole.length; length += 3) {
     writeFileSync(path, whole.subarray(0, length));
-    expect((await new Journal(made.place).read(['a'], T, T + 9))[0]?.values).toEqual(length < kept ? [] : [1]);
+    expect((await new Journal(made.location).read(['a'], T, T + 9))[0]?.values).toEqual(length < kept ? [] : [1]);
   }
   appendFileSync(path, Buffer.alloc(4096));
   made.writer = made.open();

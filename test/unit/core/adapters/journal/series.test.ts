@@ -23,11 +23,11 @@ const DAY = 86_400_000;
 const column: SoldSeries = { series: 'a', title: 'a', kind: 'number', unit: '', statedUnit: null, isLegacy: false };
 
 function scene(settings: SeriesSettings = {}) {
-  const place = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
+  const location = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
   const clock = { ms: T };
   const open = (more: SeriesSettings) => {
     const opened = new JournalWriter(
-      place,
+      location,
       { keepDays: 30, keepBytes: 1e9, neededFrom: null },
       { wallMs: () => clock.ms, steadyMs: () => clock.ms },
     );
@@ -36,7 +36,7 @@ function scene(settings: SeriesSettings = {}) {
     return opened;
   };
   let writer = open({});
-  const reader = new Journal(place);
+  const reader = new Journal(location);
   const store = (fill: (batch: Batch) => unknown) => {
     const batch = writer.batch();
     fill(batch);

@@ -155,11 +155,11 @@ const withDamage = (source: string, table: string, damage: (bytes: Buffer) => vo
 
 test('does not open after seeded damage to a table that holds both indexes and their mirror', async () => {
   for (const table of tablesIn(original))
-    for (const [trial, place] of places(16).entries()) {
+    for (const [trial, index] of places(16).entries()) {
       const flip = (bytes: Buffer) => {
         // A table ends with its Bloom filters, its index and a footer of 48 bytes. Every second trial aims there.
         const end = bytes.length - 44;
-        const at = end - 1 - (place % (trial % 2 === 0 ? 500 : end));
+        const at = end - 1 - (index % (trial % 2 === 0 ? 500 : end));
         bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << (trial % 8)), at);
       };
       await withDamage(original, table, flip, (folder) => expect(openLevelLedgerStore(folder)).rejects.toMatchObject(corrupt));
@@ -182,10 +182,10 @@ test('gives no wrong answer after seeded damage to the filters of a table that o
     }
     await source.close();
     let foundByReads = 0;
-    for (const place of places(16)) {
+    for (const index of places(16)) {
       const invert = (bytes: Buffer) => {
         // The Bloom filters come just before their name.
-        const start = bytes.lastIndexOf('filter.leveldb') - 60 - (place % 150);
+        const start = bytes.lastIndexOf('filter.leveldb') - 60 - (index % 150);
         bytes.writeUInt8(bytes.readUInt8(start) ^ 255, start);
       };
       await withDamage(aged, tablesIn(aged)[0] as string, invert, async (folder) => {

@@ -17,8 +17,8 @@ const say = (step: string): void => {
 };
 const others = await openLevelLedgerStore(source);
 const present = await openLedgerFolder(folder);
-const place = new CopyFolder(folder, await copyOptions(present));
-const copy = (await place.begin(present, () => true)) as LedgerCopy;
+const location = new CopyFolder(folder, await copyOptions(present));
+const copy = (await location.begin(present, () => true)) as LedgerCopy;
 say('begun');
 await copy.addBlocks(pastBlocks(others, copy.height + 1));
 say('blocks');
@@ -28,7 +28,7 @@ for (let part = await statePart(others, new Uint8Array(0)); part.length > 0; ) {
   part = await statePart(others, part.at(-1)?.key as Uint8Array);
 }
 await copy.isWhole();
-await place.finish(present);
+await location.finish(present);
 say('finished');
 await present.close();
 await (await openLedgerFolder(folder)).close();

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Journal } from '../../../../../core/adapters/journal/journal-reader.ts';
 import { JournalWriter } from '../../../../../core/adapters/journal/journal-writer.ts';
-import { certificateViewOf, failedStep, machineFailed } from '../../../../../core/adapters/sources/machine-errors.ts';
+import { describeServerCertificate, failedStep, machineFailed } from '../../../../../core/adapters/sources/machine-errors.ts';
 import { brokerAddressOf } from '../../../../../core/adapters/sources/mqtt/address.ts';
 import { BirthRequests } from '../../../../../core/adapters/sources/mqtt/birth-requests.ts';
 import { explore } from '../../../../../core/adapters/sources/mqtt/explorer.ts';
@@ -43,12 +43,12 @@ async function newBroker(options?: BrokerOptions): Promise<Broker> {
 }
 
 async function newSource(broker: Pick<Broker, 'url'>, more: Partial<MachineSettings> = {}) {
-  const place = { folder: join(newFolder(), 'journals', 'one'), key: `0x${'11'.repeat(32)}` as const };
-  const journal = new JournalWriter(place, { keepDays: 30, keepBytes: 2 ** 30, neededFrom: null });
+  const location = { folder: join(newFolder(), 'journals', 'one'), key: `0x${'11'.repeat(32)}` as const };
+  const journal = new JournalWriter(location, { keepDays: 30, keepBytes: 2 ** 30, neededFrom: null });
   journal.series.configure({ isMachine: true });
   const stopping = new AbortController();
   const reports = [] as unknown[];
-  const reader = new Journal(place);
+  const reader = new Journal(location);
   const machine = { address: `${broker.url}/plant/#`, id: '0123456789abcdef', picks: [], ...more };
   const running = keepSubscribed(machine, { journal, report: (error) => reports.push(error) }, stopping.signal);
   onTestFinished(async () => {
@@ -238,7 +238,7 @@ test('names the step that fails, and sends no login to a broker whose certificat
   const key = readFileSync(writeCertificate(newFolder()).privateKey);
   const login = { user: 'anna', password: 'right' };
   const broker = await newBroker({ tls: { cert: certificate, key }, login, forbidden: 'secret' });
-  const { fingerprint } = certificateViewOf(certificate);
+  const { fingerprint } = describeServerCertificate(certificate);
   const stepOf = (more: Partial<MachineTarget>) =>
     explore({ address: broker.url, ...login, ...more }).then((explorer) => explorer.close().then(() => 'none'), failedStep);
   await expect(explore({ address: broker.url, ...login })).rejects.toMatchObject({ data: { fingerprint } });

@@ -43,13 +43,13 @@ afterAll(async () => {
 
 /** A journal. Each `follow` is a new start of its source. */
 function source(picks: readonly string[], settings: Partial<MachineSettings> = {}) {
-  const place = { folder: mkdtempSync(join(tmpdir(), 'opcua-readings-')), key: randomKey() };
-  const journal = new JournalWriter(place, { keepDays: 30, keepBytes: 2 ** 30, neededFrom: null });
+  const location = { folder: mkdtempSync(join(tmpdir(), 'opcua-readings-')), key: randomKey() };
+  const journal = new JournalWriter(location, { keepDays: 30, keepBytes: 2 ** 30, neededFrom: null });
   const reports: unknown[] = [];
   const facts: string[] = [];
   const machine: MachineSettings = { ...target, id: '0'.repeat(16), picks, ...settings };
   const context: SourceContext = {
-    place,
+    location,
     journal,
     settings: () => ({ address: target.address, machine, tokenHash: null, presets: [] }),
     report: (blockingError) => void reports.push(blockingError),
@@ -58,13 +58,13 @@ function source(picks: readonly string[], settings: Partial<MachineSettings> = {
   };
   onTestFinished(() => {
     journal.finishSegment();
-    rmSync(place.folder, { recursive: true });
+    rmSync(location.folder, { recursive: true });
   });
-  const reader = new Journal(place);
+  const reader = new Journal(location);
   const values = async (name: string) => (await reader.read([name], 0, Number.MAX_SAFE_INTEGER))[0]?.values;
   const follow = async (more: Partial<MachineSettings> = {}) => {
     const { session, close } = await connect(target);
-    const marks = await Marks.open(place);
+    const marks = await Marks.open(location);
     const changed = { ...Object.assign(machine, more) };
     journal.series.configure({ isMachine: true, continued: changed.continued });
     const follower = new Follower(session, context, new Ticks(context, changed, marks), marks);
@@ -83,7 +83,7 @@ function source(picks: readonly string[], settings: Partial<MachineSettings> = {
   const names = async () => (await reader.series()).map(({ name }) => name);
   const asks = (code: string, series: string) =>
     expect.poll(async () => (await reader.contents()).problems, patiently).toContainEqual(expect.objectContaining({ code, series }));
-  return { place, journal, machine, reader, reports, facts, follow, reaches, runUntil, names, asks };
+  return { location, journal, machine, reader, reports, facts, follow, reaches, runUntil, names, asks };
 }
 
 test('an id finds its node after the namespaces are reordered', () => {
@@ -204,9 +204,9 @@ test.each([
 ])('a released source goes on after a renumbering with %s', async (_, first, ticked) => {
   const { renumber, id } = numbered(`Kiln.${first}`, first);
   const name = `Kiln.${first}.Temperature`;
-  const { place, journal, runUntil, names, machine } = source(ticked.map(id));
+  const { location, journal, runUntil, names, machine } = source(ticked.map(id));
   const marks = JSON.stringify([[id(0), { name, known: null, gaps: [] }]]);
-  writeFileSync(join(place.folder, 'variables'), sealBytes(place.key, Buffer.from(marks)));
+  writeFileSync(join(location.folder, 'variables'), sealBytes(location.key, Buffer.from(marks)));
   const batch = journal.batch();
   batch.add({ name, unit: null, origin: id(0) }, dayAgoMs, 0, 80.25);
   await journal.store(batch);

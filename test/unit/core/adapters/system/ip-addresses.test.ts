@@ -9,7 +9,7 @@ import { isSameAddress } from '../../../../../core/adapters/http/server/listenin
 import { networkOf } from '../../../../../core/adapters/http/server/rate-limiter.ts';
 import { hostToBind } from '../../../../../core/adapters/system/ip-addresses.ts';
 import { MetricsPage } from '../../../../../core/services/hosting/metrics-page.ts';
-import { placeOf } from '../../../../../core/services/hosting/service-place.ts';
+import { listenSettingsOf } from '../../../../../core/services/hosting/service-place.ts';
 
 test('without IPv6, a listener for all addresses serves IPv4, and one for an IPv6 address fails', async () => {
   const { listen } = Server.prototype;
@@ -39,7 +39,7 @@ test.each(['0.0.0.0', '127.0.0.1', '::1', '2001:db8::7'])('keeps the chosen addr
 });
 
 test.each(['2001:db8::7', '[2001:DB8:0::7]'])('takes %s as a public host', (host) => {
-  expect(placeOf({ port: 17_800, reach: { host } }, 'PROXY_PLAN_INVALID')).toMatchObject({
+  expect(listenSettingsOf({ port: 17_800, reach: { host } }, 'PROXY_PLAN_INVALID')).toMatchObject({
     host: '::',
     publicHosts: ['[2001:db8::7]:17800'],
   });
@@ -47,7 +47,7 @@ test.each(['2001:db8::7', '[2001:DB8:0::7]'])('takes %s as a public host', (host
 
 test.each(['::', '[0::0]', 'fe80::1%eth0', '[::1]:443', '[::1', '1::2::3', 'birch.example:443', '[birch.example]'])(
   'refuses %s as a public host',
-  (host) => expect(() => placeOf({ port: 17_800, reach: { host } }, 'PROXY_PLAN_INVALID')).toThrow('nor an IP address'),
+  (host) => expect(() => listenSettingsOf({ port: 17_800, reach: { host } }, 'PROXY_PLAN_INVALID')).toThrow('nor an IP address'),
 );
 
 test.each(['::1', '2001:db8::', '2001:db8::a:7', '2001:db8:1:2:3:4:5:6', '64:ff9b::192.0.2.1'])('certifies only the address %s', (host) => {

@@ -65,7 +65,7 @@ async function copyFrom(
     liarsMax: () => 0,
     farBehindBlocks: 5,
     timeoutMs: 1_500,
-    place: {
+    location: {
       begin: async () => {
         copy = await begunIn(place);
         return copy;
@@ -136,7 +136,7 @@ describe('a node that is far behind', () => {
       ...unobserved,
       height: () => 0,
       liarsMax: () => 4,
-      place: {
+      location: {
         begin: async () => {
           begun++;
           return null;
@@ -176,7 +176,7 @@ describe('a node that is far behind', () => {
         ...unobserved,
         height: () => height,
         liarsMax: () => 0,
-        place: { begin: () => begunIn(kept), discard, install: () => expect.unreachable('no copy may be installed') },
+        location: { begin: () => begunIn(kept), discard, install: () => expect.unreachable('no copy may be installed') },
         send: (_to, message) => asked.push(message),
         onRefused: (from) => expect.unreachable(from),
         onGivenUp: (error) => expect.unreachable(String(error)),
@@ -240,7 +240,7 @@ describe('a node whose peers keep offering', () => {
       height: () => 0,
       liarsMax: () => 0,
       farBehindBlocks: 3,
-      place: {
+      location: {
         begin: async () => {
           events.push('begin');
           copy = await begunIn(place);
@@ -504,9 +504,9 @@ describe('the folder of a ledger', () => {
     const content = await contentOf(found);
     const isReplaced = content.length === whole.length;
     expect([existsSync(`${folder}-copy`), existsSync(`${folder}-next`)]).toEqual([!isReplaced, false]);
-    const place = new CopyFolder(folder, await copyOptions(found));
-    expect((await place.begin(found, () => true))?.height).toBe(steps === 1 ? 0 : ledger.head().header.height);
-    await place.close();
+    const location = new CopyFolder(folder, await copyOptions(found));
+    expect((await location.begin(found, () => true))?.height).toBe(steps === 1 ? 0 : ledger.head().header.height);
+    await location.close();
     await found.close();
     return { step: output.trimEnd().split('\n').at(-1), content };
   }
@@ -530,32 +530,32 @@ describe('the folder of a ledger', () => {
     await cp(join(home, 'old'), folder, { recursive: true });
     await cp(join(home, 'others'), `${folder}-copy`, { recursive: true });
     if (fault === 'damaged') await writeFile(join(`${folder}-copy`, 'CURRENT'), 'nonsense');
-    const place = new CopyFolder(folder, await copyOptions(old));
-    expect((await place.begin(old, () => true))?.height).toBe(0);
-    await place.close();
+    const location = new CopyFolder(folder, await copyOptions(old));
+    expect((await location.begin(old, () => true))?.height).toBe(0);
+    await location.close();
   });
 
   test('replaces an unfinished copy that has lost an entry', async () => {
     const folder = join(home, 'gap');
     await cp(join(home, 'old'), folder, { recursive: true });
-    const place = new CopyFolder(folder, await copyOptions(old));
-    expect((await place.begin(store, () => true))?.height).toBe(ledger.head().header.height);
-    expect((await place.begin(old, () => true))?.height).toBe(ledger.head().header.height);
-    await place.close();
+    const location = new CopyFolder(folder, await copyOptions(old));
+    expect((await location.begin(store, () => true))?.height).toBe(ledger.head().header.height);
+    expect((await location.begin(old, () => true))?.height).toBe(ledger.head().header.height);
+    await location.close();
     const plain = await openLevel(`${folder}-copy`);
     await plain.write([{ key: receiptsKey(3), value: null }]);
     await plain.close();
-    expect((await place.begin(old, () => true))?.height).toBe(0);
-    await place.close();
+    expect((await location.begin(old, () => true))?.height).toBe(0);
+    await location.close();
   });
 
   test('refuses a copy if too little disk space would remain for the ledger', async () => {
     const folder = join(home, 'full');
     const present = await openLedgerFolder(folder);
     await openLedger(present);
-    const place = new CopyFolder(folder, { ...(await copyOptions(present)), freeBytesMin: Number.POSITIVE_INFINITY });
-    await expect(place.begin(present, () => true)).rejects.toMatchObject({ code: 'DISK_FULL' });
-    await place.discard();
+    const location = new CopyFolder(folder, { ...(await copyOptions(present)), freeBytesMin: Number.POSITIVE_INFINITY });
+    await expect(location.begin(present, () => true)).rejects.toMatchObject({ code: 'DISK_FULL' });
+    await location.discard();
     expect(existsSync(`${folder}-copy`)).toBe(false);
     await present.close();
   });

@@ -14,7 +14,7 @@ import { deleteSummaries, forgetSummaries } from '../../../../../core/adapters/v
 import { periodBlocks } from '../../../../../core/adapters/viewer/tables.ts';
 import { Viewer } from '../../../../../core/adapters/viewer/viewer.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import type { TableRoom } from '../../../../../core/dataset/import/rows/filled-table.ts';
+import type { TableDestination } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { NS_PER_MS, type ReadingValue } from '../../../../../core/dataset/readings/readings.ts';
 import { blocksOf } from '../../../../../core/dataset/readings/table-of-readings.ts';
 import type { Cells } from '../../../../../core/dataset/table/exported.ts';
@@ -34,12 +34,12 @@ const note: Column = { kind: 'text', title: 'note', unit: '', decimals: 0, round
 
 const newFolder = () => keyed(mkdtempSync(join(root, 'folder')));
 const integers = (values: readonly (number | null)[]) => BigInt64Array.from(values, (value) => (value === null ? EMPTY : BigInt(value)));
-const counted = (length: number) => Array.from({ length }, (_, place) => place);
+const counted = (length: number) => Array.from({ length }, (_, index) => index);
 
 async function stored(columns: Column[], cells: Cells[]) {
   const folder = newFolder();
   const table = { columns, cells, rows: cells[0]?.length ?? 0 };
-  const fill = async ({ put }: TableRoom) => {
+  const fill = async ({ put }: TableDestination) => {
     for (const block of blocksOf(table)) put(block);
     return table;
   };
@@ -106,7 +106,7 @@ describe('periods', () => {
   test('shows a missing period as the only gap, and single readings when they are few', async () => {
     const viewer = viewerOf();
     const { at, mean, statistics } = await traceOf(viewer, { from: T - HOUR, to: T + 50 * HOUR }, 200);
-    expect(at.filter((_, place) => mean[place] === null)).toEqual([T + 20.5 * HOUR - 5000]);
+    expect(at.filter((_, index) => mean[index] === null)).toEqual([T + 20.5 * HOUR - 5000]);
     expect(statistics).toMatchObject({ greatest: 900, coverage: 97.5 });
     expect(await traceOf(viewer, { from: SPIKE - 5000, to: SPIKE + 20_000 })).toMatchObject({
       at: [SPIKE, SPIKE + 10_000],
@@ -227,22 +227,22 @@ describe('a dataset', () => {
 describe('a source', () => {
   const named = (name: string) => ({ name, unit: null, origin: '' });
   function source() {
-    const place = { folder: join(newFolder().path, 'journal'), key: randomKey() };
+    const location = { folder: join(newFolder().path, 'journal'), key: randomKey() };
     const clock = { ms: T + 1000 * HOUR };
     const clocks = { wallMs: () => clock.ms, steadyMs: () => clock.ms };
-    const writer = new JournalWriter(place, { keepDays: 1, keepBytes: 1e9, neededFrom: null }, clocks);
+    const writer = new JournalWriter(location, { keepDays: 1, keepBytes: 1e9, neededFrom: null }, clocks);
     onTestFinished(() => writer.finishSegment());
-    const journal = new Journal(place);
+    const journal = new Journal(location);
     const write = (name: string, readings: readonly (readonly [afterMs: number, value: ReadingValue])[]) => {
       const batch = writer.batch();
       for (const [ms, value] of readings) batch.add(named(name), T + ms, 0, value);
       return writer.store(batch);
     };
-    return { place, clock, writer, journal, write, viewer: async () => new Viewer(await journalSubject(journal)) };
+    return { location, clock, writer, journal, write, viewer: async () => new Viewer(await journalSubject(journal)) };
   }
 
   test('shows a corrected reading, and loses its summaries with the retention', async () => {
-    const { place, clock, writer, write, viewer } = source();
+    const { location, clock, writer, write, viewer } = source();
     const statistics = async () => (await traceOf(await viewer(), all, 100, 'a')).statistics;
     await write(
       'a',
@@ -255,10 +255,10 @@ describe('a source', () => {
       [20_000, 1.7e308],
     ]);
     expect(await statistics()).toMatchObject({ count: 60_000, greatest: 1.7e308 });
-    expect(readdirSync(join(place.folder, 'summaries'))).not.toEqual([]);
+    expect(readdirSync(join(location.folder, 'summaries'))).not.toEqual([]);
     clock.ms += 48 * HOUR;
     writer.tidy();
-    expect(readdirSync(join(place.folder, 'summaries'))).toEqual([]);
+    expect(readdirSync(join(location.folder, 'summaries'))).toEqual([]);
     expect((await viewer()).describe()).toMatchObject({ extent: null, series: [] });
   });
 
@@ -299,7 +299,7 @@ describe('a source', () => {
     }
     await writer.store(batch);
     const { mean, statistics } = await traceOf(await viewer(), all, 100, 'a');
-    expect(mean.filter((value, place) => value !== mean[place - 1])).toEqual([10, null, 50]);
+    expect(mean.filter((value, index) => value !== mean[index - 1])).toEqual([10, null, 50]);
     expect(statistics).toMatchObject({ count: 2, mean: expect.closeTo(20), coverage: 80 });
     expect((await traceOf(await viewer(), { from: T + 10, to: T + 20 }, 100, 'a')).statistics).toMatchObject({ mean: 10, coverage: 100 });
   });

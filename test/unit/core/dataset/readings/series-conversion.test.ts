@@ -14,7 +14,7 @@ import type { Column } from '../../../../../core/dataset/table/table.ts';
 
 function tablesOf(values: readonly number[], converted: SeriesConversion, unit: string, every: RowRule['every'] = null) {
   const columns = [{ title: 'a', kind: 'number', unit, converted }] as const;
-  const timesNs = BigInt64Array.from(values, (_, place) => BigInt(place) * 1_000_000_000n);
+  const timesNs = BigInt64Array.from(values, (_, index) => BigInt(index) * 1_000_000_000n);
   const own = tableOfReadings(columns, [{ name: 'a', timesNs, values }], { fromMs: 0, every, zone: null }) ?? expect.unreachable();
   return { own, table: convertedTable(own, columns) };
 }

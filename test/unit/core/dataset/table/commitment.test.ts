@@ -10,7 +10,7 @@ import { fromHex } from '../../../../../core/base/bytes.ts';
 import { numberCells, timeCells } from '../../../../../core/dataset/table/cells.ts';
 import { type Commitment, commitTable, runningTotals, stateHash, summaryHash } from '../../../../../core/dataset/table/commitment.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
-import { factNames, placeOfFact } from '../../../../../core/dataset/table/facts.ts';
+import { factNames, indexOfFact } from '../../../../../core/dataset/table/facts.ts';
 import type { ColumnKind } from '../../../../../core/dataset/table/table.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
@@ -54,7 +54,7 @@ function written(kind: ColumnKind, column: Commitment['columns'][number]): unkno
   const { description, facts, summary, content, leaf } = column;
   const value = {
     description: { ...description, kind: Number(description.kind) },
-    facts: Object.fromEntries(factNames(kind).map((name) => [name, facts[placeOfFact(kind, name) as number]])),
+    facts: Object.fromEntries(factNames(kind).map((name) => [name, facts[indexOfFact(kind, name) as number]])),
     ...(summary === null ? {} : { summaryFields: summary, summary: summaryHash(summary, hash) }),
     content,
     leaf,

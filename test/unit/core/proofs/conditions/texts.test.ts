@@ -1,6 +1,6 @@
 /** A cell's text can differ from the requested text but have the same hash. Such a collision must count as the owner's fault. */
 import { expect, test } from 'vitest';
-import { hasTextOfSameNumber } from '../../../../../core/proofs/conditions/texts.ts';
+import { hasCollidingText } from '../../../../../core/proofs/conditions/texts.ts';
 import { tableOf } from '../../../../kit/tables/small-table.ts';
 
 test.each([
@@ -16,7 +16,5 @@ test.each([
     { fact: 'mostFrequent', atLeast: asked },
     { fact: 'mostFrequent', atMost: asked },
   ];
-  expect(await hasTextOfSameNumber(table, { version: 2, slots: [{ asks: 'state', kind: 'text', claims }], keywords: [] }, [0])).toBe(
-    isFault,
-  );
+  expect(await hasCollidingText(table, { version: 2, slots: [{ asks: 'state', kind: 'text', claims }], keywords: [] }, [0])).toBe(isFault);
 });

@@ -29,7 +29,7 @@ import { makeFirstKeys } from '../../../../../core/services/ceremony/first-keys.
 import { ceremonySources } from '../../../../../core/services/ceremony/hosts.ts';
 import { marketWithKeys } from '../../../../../core/services/ceremony/market.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
-import { measured } from '../../../../../core/services/operator/ceremony.ts';
+import { measureCeremonyFile } from '../../../../../core/services/operator/ceremony.ts';
 import { type Ceremony, type CeremonyFile, type Contributor, digestOf, type Hosted, keysId } from '../../../../../core/sharing/ceremony.ts';
 import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import { sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
@@ -69,7 +69,7 @@ let ownDelta: Keys;
 let ownPowers: Keys;
 
 const pathOf = ({ sha256 }: Pick<CeremonyFile, 'sha256'>) => join(folder, sha256.slice(2));
-const serve = async (path: string) => served.keep(path, await measured(path));
+const serve = async (path: string) => served.keep(path, await measureCeremonyFile(path));
 const listing = (keys: Keys, change: Partial<Ceremony>): Keys => ({ ...keys, ceremony: { ...keys.ceremony, ...change } });
 
 /** Adds a contribution under the name Birch. Its code goes to `codes`. */
@@ -109,7 +109,10 @@ beforeAll(async () => {
   vi.mocked(ceremonySources).mockReturnValue([
     { info: async () => null, downloadArtifact: async (file) => copyFileSync(pathOf(file), file.destination) },
   ]);
-  vi.mocked(constraintsOf).mockImplementation(async (name) => ({ path: join(folder, name), ...(await measured(join(folder, name))) }));
+  vi.mocked(constraintsOf).mockImplementation(async (name) => ({
+    path: join(folder, name),
+    ...(await measureCeremonyFile(join(folder, name))),
+  }));
   for (const [position, name] of marketCircuits.entries()) await writeTinyCircuit(join(folder, name), position + 1);
 
   await compute.beginPowers({ constraints: marketCircuits.map((name) => join(folder, name)), out: draft });

@@ -12,7 +12,7 @@ import { ceremonyStep, contributorNameOf, fulfilsPlan, type NodeState } from '..
 import { type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { planWords } from '../../../../../core/sharing/nodes/plan-words.ts';
+import { describePlan } from '../../../../../core/sharing/nodes/plan-words.ts';
 import { foundedState, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const companies = ['Alder', 'Birch', 'Cedar'].map((name) => paperCompany(name));
@@ -75,7 +75,7 @@ describe("a ceremony's plan", () => {
     const consents = companies.map(({ keys }) => ({ ...signPiece(keys.account, planId(plan), '0x'), content: '0x' as const }));
     expect(missingApprovals(effects, consents.slice(0, 2))).toMatchObject({ count: 1, companies: [{ name: 'Cedar' }] });
     expect(missingApprovals(effects, consents).count).toBe(0);
-    expect(english(planWords(effects))).toContain('Phase 1 is a public file');
+    expect(english(describePlan(effects))).toContain('Phase 1 is a public file');
   });
 
   test('cannot carry another change', () => {

@@ -89,7 +89,9 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     },
     verdicts: { stored: async () => undefined },
     chain,
-    trade: Object.assign(trade, { requestWords: async () => '', offerWords: async () => ({ words: '', answer: 0n }) }).readerOf(market),
+    trade: Object.assign(trade, { requestDescription: async () => '', publishedOffer: async () => ({ words: '', answer: 0n }) }).readerOf(
+      market,
+    ),
     network,
     folder: join(world.folder, 'judge'),
     clock,

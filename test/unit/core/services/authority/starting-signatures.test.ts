@@ -9,7 +9,7 @@ import type { AuthorityContext } from '../../../../../core/services/authority/co
 import { paymentPolicy } from '../../../../../core/services/authority/payment-policy.ts';
 import { Signatures } from '../../../../../core/services/authority/signatures.ts';
 import { StartingSignatures } from '../../../../../core/services/authority/starting-signatures.ts';
-import { viewOfProposal } from '../../../../../core/services/operator/proposals.ts';
+import { describeProposalForOperator } from '../../../../../core/services/operator/proposals.ts';
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
@@ -75,7 +75,7 @@ it('signs no amount until a majority has approved it, and says whom it waits for
   await approve(starting(11n), birch);
   await approve(starting(12n));
   expect([...signed]).toEqual([]);
-  const awaited = (await approvals.list()).map((approval) => viewOfProposal(approval).waitsFor.join());
+  const awaited = (await approvals.list()).map((approval) => describeProposalForOperator(approval).waitsFor.join());
   expect(awaited).toEqual(['Alder,Cedar,Elder', 'Cedar,Elder']);
   approving.add('Cedar');
   await approve(starting(12n));

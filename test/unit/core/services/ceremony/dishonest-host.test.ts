@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
-import type { Participant } from '../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../core/services/member/home/participant.ts';
 import { ceremonyState, contribute } from '../../../../../core/services/member/membership/network/ceremony-contribution.ts';
 import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
 import type { DocumentFamily, StoredDocument } from '../../../../../core/sharing/documents.ts';
@@ -22,7 +22,7 @@ const ada = { phase: 2, name: 'Ada', code: contributionCode([]) };
 const ceremony = { phase: 2, replaces: digestOf('keys'), isRehearsal: false };
 
 /** Returns a member who has stored one contribution. */
-function memberWith(change: object): Participant {
+function memberWith(change: object): OpenHome {
   const home = mkdtempSync(join(tmpdir(), 'vouchsafe-ceremony-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const stored = { ...ada, ...ceremony, isAccepted: true, ...change };
@@ -33,7 +33,7 @@ function memberWith(change: object): Participant {
     keysOf: vi.fn(),
     records: async ({ schema }: DocumentFamily) => [schema.parse(stored)],
     documents: { save: async (_: StoredDocument, value: object) => Object.assign(stored, value) },
-  } as unknown as Participant;
+  } as unknown as OpenHome;
 }
 
 function hostLists(...contributors: object[]): void {

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { nextAgreement, nextNodes, requireServingNodes } from '../../../../../core/services/network/chain-nodes.ts';
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
-import { chainNodeWords } from '../../../../../core/sharing/authorities/call-words.ts';
+import { describeChainNodeChange } from '../../../../../core/sharing/authorities/call-words.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
@@ -53,7 +53,7 @@ test.each([
 
 test('describes removed and added nodes', () => {
   const { network } = fileWith(1, a, [a]);
-  expect(english(chainNodeWords([a, b], { ...network, chain: { ...network.chain, rpcUrls: [b, c] }, agreement: 2 }))).toBe(
+  expect(english(describeChainNodeChange([a, b], { ...network, chain: { ...network.chain, rpcUrls: [b, c] }, agreement: 2 }))).toBe(
     `Remove the chain node at ${a}/. Add the chain node at ${c}/. Members trust an answer if 2 of the 2 chain nodes give it.`,
   );
 });

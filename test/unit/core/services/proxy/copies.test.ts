@@ -13,7 +13,7 @@ import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/sharing/copies.ts';
 import { type Listing, listingIdOf, sealForLink, signListing } from '../../../../../core/sharing/listings/listing.ts';
-import { signEntry, wordsOfListing } from '../../../../../core/sharing/trade/catalogue.ts';
+import { serializeListing, signEntry } from '../../../../../core/sharing/trade/catalogue.ts';
 import { termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
 import { copyScene } from '../../../../kit/services/copy-scene.ts';
 import { askOnChain, DAY, makeGrant, setOffer } from '../../../../kit/services/sale-scene.ts';
@@ -91,7 +91,7 @@ async function publish({ owner, dataset }: Scene, node: Node, admits: Listing['a
   await node.client().putListingPreview(listingId, hash, box);
   await node
     .client()
-    .putEntry(signEntry(owner.account, network, { datasetId, serial: 1, words: wordsOfListing({ ...described, columns }) }));
+    .putEntry(signEntry(owner.account, network, { datasetId, serial: 1, words: serializeListing({ ...described, columns }) }));
   await node.client().putTerms('For research.');
   return listingId;
 }

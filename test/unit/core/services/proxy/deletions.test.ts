@@ -10,7 +10,7 @@ import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.
 import { ProxyShares } from '../../../../../core/services/proxy/shares.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
-import { signEntry, wordsOfListing } from '../../../../../core/sharing/trade/catalogue.ts';
+import { serializeListing, signEntry } from '../../../../../core/sharing/trade/catalogue.ts';
 import { deletionMark } from '../../../../../core/sharing/trade/deletion.ts';
 import {
   type AskedRequest,
@@ -74,7 +74,7 @@ const held = async () => {
 };
 function list(serial: number): Promise<void> {
   const columns = [{ kind: 'text' as const, title: 'State', unit: '' }];
-  const words = wordsOfListing({ title: 'Secret pump', columns, moreColumns: 0, rows: 1, period: null, keywords: [], terms: null });
+  const words = serializeListing({ title: 'Secret pump', columns, moreColumns: 0, rows: 1, period: null, keywords: [], terms: null });
   return client.putEntry(signEntry(dataset.owner.account, network, { datasetId: dataset.record.datasetId, serial, words }));
 }
 

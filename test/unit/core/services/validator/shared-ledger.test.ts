@@ -206,17 +206,17 @@ test('after a failed write, a restarted validator gets a reopened ledger even be
 
 test('one validator copies from peers, and the next one takes over when it stops', async () => {
   const [a, b] = await Promise.all([start('a'), start('b')]);
-  expect(await a.run().copyPlace.begin(() => true)).not.toBeNull();
-  expect(await b.run().copyPlace.begin(() => true)).toBeNull();
-  await b.run().copyPlace.discard();
+  expect(await a.run().copyLocation.begin(() => true)).not.toBeNull();
+  expect(await b.run().copyLocation.begin(() => true)).toBeNull();
+  await b.run().copyLocation.discard();
   await a.stop();
   expect(onDisk()).toEqual(['a/ledger', 'a/ledger-copy']);
-  expect(await b.run().copyPlace.begin(() => true)).not.toBeNull();
+  expect(await b.run().copyLocation.begin(() => true)).not.toBeNull();
 });
 
 test('a finished copy restarts all validators, and a finished refill only one', async () => {
   const [a, b] = await Promise.all([start('a'), start('b')]);
-  a.run().copyPlace.install();
+  a.run().copyLocation.install();
   await a.settled();
   b.run().restart();
   b.run().restart();

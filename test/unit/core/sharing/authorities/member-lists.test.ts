@@ -1,7 +1,7 @@
 /** Tests which companies count as vouching for a member. */
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { endorsementsIn, keepingWords, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
+import { describeMembersToKeep, endorsementsIn, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
 import { repeated } from '../../../../kit/networks/network-file.ts';
 
 const mia: MemberEntry = { applicantKey: repeated('11', 32), name: 'Mia', contact: 'mia', roles: 1, state: 'admitted' };
@@ -20,7 +20,8 @@ test.each<[string, Partial<MemberEntry>[][], string[]]>([
 
 test("warns if a different key uses a member's name", () => {
   const double = { ...mia, name: '\u041cia', applicantKey: repeated('22', 32) };
-  const words = (members: MemberEntry[], known: MemberEntry[]) => english(keepingWords(endorsementsIn([{ company: 'A', members }]), known));
+  const words = (members: MemberEntry[], known: MemberEntry[]) =>
+    english(describeMembersToKeep(endorsementsIn([{ company: 'A', members }]), known));
   expect(words([double], [mia])).toContain('with another key');
   expect(words([double, mia], [])).toContain('with another key');
   expect(words([mia], [mia])).not.toContain('with another key');

@@ -1,7 +1,7 @@
 /** Tests that an operator who proposes a market cannot mislead the other operators about that market. */
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { marketWords } from '../../../../../core/sharing/authorities/call-words.ts';
+import { describeMarketChange } from '../../../../../core/sharing/authorities/call-words.ts';
 import { type FoundingProposal, matchesFounding } from '../../../../../core/sharing/authorities/founding-file.ts';
 import { noContract } from '../../../../../core/sharing/chain.ts';
 import type { Network, TradeMarket } from '../../../../../core/sharing/network-file.ts';
@@ -10,7 +10,7 @@ import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 test.each(['account', 'messageKey'])('an operator sees the new %s of a storage node if the proposal changes that value', (field) => {
   const market = (change: object) =>
     ({ threshold: 1, proxies: [{ ...paperNetwork.proxies[0], account: '0x01', ...change }] }) as unknown as TradeMarket;
-  expect(english(marketWords(market({}), market({ [field]: '0xbad0' })))).toContain('0xbad0');
+  expect(english(describeMarketChange(market({}), market({ [field]: '0xbad0' })))).toContain('0xbad0');
 });
 
 test('the founders refuse a first network file that lists a ceremony, an agreement or a later checkpoint', () => {

@@ -24,7 +24,7 @@ import {
 } from '../../../../../core/sharing/fleets/letters.ts';
 import { MACHINE_FEEDS_MAX } from '../../../../../core/sharing/fleets/limits.ts';
 import { suggestMatching } from '../../../../../core/sharing/fleets/matching.ts';
-import { adoptLetter, bind, isShutOut, listingRefusal, placeRefusal } from '../../../../../core/sharing/fleets/rules.ts';
+import { adoptLetter, bind, isShutOut, listingRefusal, machineSlotRefusal } from '../../../../../core/sharing/fleets/rules.ts';
 import { readJoiningFile } from '../../../../../core/sharing/joining-file.ts';
 import { readInvitation } from '../../../../../core/sharing/listings/invitation.ts';
 import type { Listing } from '../../../../../core/sharing/listings/listing.ts';
@@ -185,13 +185,13 @@ describe('rules', () => {
     const listings = [hex(32), hex(32)];
     const place = { name: 'press1', listings, isRemoved: false, isHeld: false };
     const other = { ...place, name: 'press2' };
-    expect(placeRefusal(machine('press3'), [place, other], 2)).toBe('limit');
-    expect(placeRefusal(machine('press3'), [place, { ...other, isRemoved: true }], 2)).toBeNull();
-    expect(placeRefusal(machine('PRESS1'), [place, other], 2)).toBeNull();
-    expect(placeRefusal(machine('PRESS1'), [{ ...place, isRemoved: true }], 2)).toBe('removed');
-    expect(placeRefusal(machine('press1'), [{ ...place, isHeld: true }], 2)).toBe('name-taken');
-    expect(placeRefusal(machine('press1', listings[0]), [place], 2)).toBe('name-taken');
-    expect(placeRefusal(machine('press1'), [{ ...place, listings: Array(MACHINE_FEEDS_MAX).fill(hex(32)) }], 2)).toBe('limit');
+    expect(machineSlotRefusal(machine('press3'), [place, other], 2)).toBe('limit');
+    expect(machineSlotRefusal(machine('press3'), [place, { ...other, isRemoved: true }], 2)).toBeNull();
+    expect(machineSlotRefusal(machine('PRESS1'), [place, other], 2)).toBeNull();
+    expect(machineSlotRefusal(machine('PRESS1'), [{ ...place, isRemoved: true }], 2)).toBe('removed');
+    expect(machineSlotRefusal(machine('press1'), [{ ...place, isHeld: true }], 2)).toBe('name-taken');
+    expect(machineSlotRefusal(machine('press1', listings[0]), [place], 2)).toBe('name-taken');
+    expect(machineSlotRefusal(machine('press1'), [{ ...place, listings: Array(MACHINE_FEEDS_MAX).fill(hex(32)) }], 2)).toBe('limit');
   });
 
   test("a listing joins only if it is the sender's own, is free and sealed, and matches the template and terms", () => {

@@ -2,20 +2,20 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { holdsFeed, stateOf, warningsOf } from '../../../../../core/services/member/buying/subscriptions/snapshot.ts';
+import { isActiveSubscription, stateOf, warningsOf } from '../../../../../core/services/member/buying/subscriptions/snapshot.ts';
 import { isSuccessor } from '../../../../../core/services/member/buying/subscriptions/versions.ts';
 import { isPreviewAsListed, type Promised } from '../../../../../core/sharing/listings/as-listed.ts';
 import {
+  canReusePaidOrder,
   isOver,
   limitsOf,
   nextDeadline,
-  offersAgain,
   paymentsCovered,
   periodsLeft,
   refusalOf,
   refusalOfOrdered,
   requestStep,
-  type Standing,
+  type SubscriptionSnapshot,
 } from '../../../../../core/sharing/listings/buyer-rules.ts';
 import { deliveryOf } from '../../../../../core/sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
@@ -51,7 +51,7 @@ const subscribed = {
   isStopped: false,
 };
 
-function on(day: number, ...requests: [from: number, to: number, more?: Partial<FeedRequest>][]): Standing {
+function on(day: number, ...requests: [from: number, to: number, more?: Partial<FeedRequest>][]): SubscriptionSnapshot {
   const books = new FeedBooks();
   for (const [from, to, more] of requests) {
     const times = { publishedAt: from * DAY, deadline: to * DAY };
@@ -69,7 +69,7 @@ function on(day: number, ...requests: [from: number, to: number, more?: Partial<
   }
   return { subscribed, books, cleared: new Set(), market: id('05'), blockSeconds: day * DAY, nowSeconds: day * DAY };
 }
-const stopped = (standing: Standing) => ({ ...standing, subscribed: { ...subscribed, isStopped: true } });
+const stopped = (standing: SubscriptionSnapshot) => ({ ...standing, subscribed: { ...subscribed, isStopped: true } });
 const publish = { kind: 'publish' };
 
 test('publishes the next request three days early, on a new market, and after an absence', () => {
@@ -216,15 +216,15 @@ test.for([
   ['was deleted', { hasData: false, wasReceived: true, isServed: true }, false],
   ['is gone at the nodes', { hasData: false, wasReceived: false, isServed: false }, false],
 ] as const)('decides whether a repeated order gets a new offer when the paid data %s', ([, paid, isAnswered]) => {
-  expect(offersAgain(paid)).toBe(isAnswered);
+  expect(canReusePaidOrder(paid)).toBe(isAnswered);
 });
 
 test('a subscription with a used-up budget still counts as subscribed to its feed, but a stopped one does not', () => {
   const standing = on(1, [0, 28]);
   standing.books.noteOffer({ ...open, state: 'paid', price: limits.budget });
   const snapshot = { ...standing, refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps: new Map() };
-  expect([stateOf(snapshot), holdsFeed(snapshot)]).toEqual(['used-up', true]);
-  expect(holdsFeed({ ...snapshot, ...stopped(standing) })).toBe(false);
+  expect([stateOf(snapshot), isActiveSubscription(snapshot)]).toEqual(['used-up', true]);
+  expect(isActiveSubscription({ ...snapshot, ...stopped(standing) })).toBe(false);
 });
 
 test('a table gets the periods that its subscription paid for, and those in its range that earlier ones paid for', () => {

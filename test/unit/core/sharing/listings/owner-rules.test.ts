@@ -6,19 +6,19 @@ import { linkOf, listingNameIn } from '../../../../../core/sharing/listings/link
 import { type Listing, listingIn } from '../../../../../core/sharing/listings/listing.ts';
 import { ORDER_SECONDS_MAX, orderIn, orderMac } from '../../../../../core/sharing/listings/order.ts';
 import {
-  type Asking,
   answeredRequest,
   brokenRule,
   countedOffers,
   displacedOffers,
   firstAskedAt,
   hasPaidFor,
+  type ListingRequest,
   ownerLimits,
   type Promised,
   promisedColumns,
   roomForOffers,
   roomForShare,
-  type Waiting,
+  type WaitingBuyer,
 } from '../../../../../core/sharing/listings/owner-rules.ts';
 import { quantityName } from '../../../../../core/sharing/listings/quantities.ts';
 import { roundRange } from '../../../../../core/sharing/listings/suggestion.ts';
@@ -30,10 +30,10 @@ const buyer = hex('cc', 20);
 const order = { listing, version: 1, mac: orderMac(secret, listing, buyer) };
 const subscribed = { order: { ...order, subscription: { id: listing, first: 1, last: 2 } } };
 const terms = { price: 50n, everyReading: true, requirementHash: 7n };
-const request: Asking = { ...terms, requestId: hex('01'), buyer, order, atSeconds: 100, deadline: 200n, exclusiveUntil: 0n };
+const request: ListingRequest = { ...terms, requestId: hex('01'), buyer, order, atSeconds: 100, deadline: 200n, exclusiveUntil: 0n };
 const promised: Promised = { ...terms, isFeed: false, secret, replacedAtSeconds: null, firstAskedAtSeconds: 10 };
 
-test.each<[string | null, Partial<Asking>, Partial<Promised>]>([
+test.each<[string | null, Partial<ListingRequest>, Partial<Promised>]>([
   [null, {}, {}],
   [null, { price: 10n }, { price: 0n }],
   ['O1', { price: 51n }, {}],
@@ -116,8 +116,8 @@ test('proves the conditions on the listed columns, and on none of a later versio
 
 test('serves a replaced listing version only to a buyer who made a valid request while it was the newest (rule O6)', () => {
   const replaced = { ...promised, isFeed: true, replacedAtSeconds: 2000 };
-  const at = (atSeconds: number, more: Partial<Asking> = {}) => ({ ...request, ...subscribed, atSeconds, ...more });
-  const verdict = (...earlier: Asking[]) =>
+  const at = (atSeconds: number, more: Partial<ListingRequest> = {}) => ({ ...request, ...subscribed, atSeconds, ...more });
+  const verdict = (...earlier: ListingRequest[]) =>
     brokenRule(at(3000), { ...replaced, firstAskedAtSeconds: firstAskedAt([at(3000), ...earlier], replaced, 1000) });
   expect([verdict(at(1000)), verdict(at(940)), verdict(at(100), at(2000))]).toEqual([null, null, null]);
   expect([verdict(), verdict(at(939)), verdict(at(2001)), verdict(at(1500, { price: 10n }))]).toEqual(['O6', 'O6', 'O6', 'O6']);
@@ -130,7 +130,7 @@ test('treats a buyer as a paying buyer only for prices up to the highest that it
 test('takes back the oldest offers for a waiting buyer, only after an hour and if that frees enough deposit', () => {
   const now = 100_000;
   const open = [3601, 9000, 3600].map((age) => ({ age, atSeconds: now - age, deposit: 5n }));
-  const ages = (lacking: bigint, more: Partial<Waiting> = {}) =>
+  const ages = (lacking: bigint, more: Partial<WaitingBuyer> = {}) =>
     displacedOffers(open, lacking, { open: 0, hasPaid: false, lastUnsoldAtSeconds: null, ...more }, now).map(({ age }) => age);
   expect([ages(5n), ages(6n), ages(11n), ages(5n, { open: 1 })]).toEqual([[9000], [9000, 3601], [], []]);
   const after = (seconds: number, hasPaid: boolean) => ages(5n, { hasPaid, lastUnsoldAtSeconds: now - seconds }).length;

@@ -6,7 +6,7 @@ import { requireFittingFounders } from '../../../../../core/sharing/nodes/foundi
 import { planCode, planId } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, locksOutOlderMembers, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep, type PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { planWords } from '../../../../../core/sharing/nodes/plan-words.ts';
+import { describePlan } from '../../../../../core/sharing/nodes/plan-words.ts';
 import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const alder = paperCompany('Alder');
@@ -20,7 +20,7 @@ const five = foundedState([alder, birch, cedar, dogwood, elm]);
 function change(state: PlanState, add: PaperCompany[], remove: PaperCompany[] = []) {
   const effects = effectsOf(paperPlan(state, add, remove));
   const { steps, end } = carryOut(effects, state);
-  return { effects, steps, end, kinds: steps.map(({ step }) => step.kind).join(' '), words: english(planWords(effects)) };
+  return { effects, steps, end, kinds: steps.map(({ step }) => step.kind).join(' '), words: english(describePlan(effects)) };
 }
 
 /** Shows each service as the first letter of its host. */

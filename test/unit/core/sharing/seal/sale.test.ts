@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { isSealedSale } from '../../../../../core/sharing/seal/sale.ts';
-import type { OfferWords, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
+import type { PublishedOfferData, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
 
 const bytes = (count: number): Hex => `0x${'01'.repeat(count)}`;
 const claim = { id: bytes(8), mac: bytes(32) };
@@ -16,8 +16,8 @@ test.each([
 ])('decides whether a sale is sealed, so that the judge pays without checking the data: %s', async (_, price, share, offer, isPaid) => {
   const trade = {
     request: async () => ({ price }) as TradeRequest,
-    requestWords: async () => JSON.stringify({ for: { listing: bytes(32), version: 1, share } }),
-    offerWords: async () => ({ words: JSON.stringify(offer) }) as OfferWords,
+    requestDescription: async () => JSON.stringify({ for: { listing: bytes(32), version: 1, share } }),
+    publishedOffer: async () => ({ words: JSON.stringify(offer) }) as PublishedOfferData,
   };
   expect(await isSealedSale(trade, { offerId: 1n, requestId: bytes(32) })).toBe(isPaid);
 });

@@ -13,17 +13,17 @@ import { repeated } from '../../../../kit/networks/network-file.ts';
 
 const privateKey = new Uint8Array(32).fill(1);
 const address = addressOfPrivateKey(privateKey);
-const place = { chainId: 1n, market: repeated('44', 20) };
+const deployment = { chainId: 1n, market: repeated('44', 20) };
 const grantHash = repeated('07', 32);
-const receipt = signReceipt({ privateKey, address }, place, 5n, grantHash);
+const receipt = signReceipt({ privateKey, address }, deployment, 5n, grantHash);
 const { r, s, v } = Signature.from(receipt);
 
 test('a receipt is valid for only one chain, market, offer and grant', () => {
-  expect(isReceiptOf(address, receipt, place, 5n, grantHash)).toBe(true);
-  expect(isReceiptOf(address, receipt, { ...place, chainId: 2n }, 5n, grantHash)).toBe(false);
-  expect(isReceiptOf(address, receipt, { ...place, market: address }, 5n, grantHash)).toBe(false);
-  expect(isReceiptOf(address, receipt, place, 6n, grantHash)).toBe(false);
-  expect(isReceiptOf(address, receipt, place, 5n, repeated('08', 32))).toBe(false);
+  expect(isReceiptOf(address, receipt, deployment, 5n, grantHash)).toBe(true);
+  expect(isReceiptOf(address, receipt, { ...deployment, chainId: 2n }, 5n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, { ...deployment, market: address }, 5n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, deployment, 6n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, deployment, 5n, repeated('08', 32))).toBe(false);
 });
 
 test.each([
@@ -32,7 +32,7 @@ test.each([
   ['a high s value', secp256k1.Point.Fn.ORDER - BigInt(s), 55 - v],
 ])('refuses a valid signature that was re-encoded with %s', (_, otherS, otherV) => {
   const other = `${r}${otherS.toString(16).padStart(64, '0')}${otherV.toString(16).padStart(2, '0')}` as Hex;
-  expect(isReceiptOf(address, other, place, 5n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, other, deployment, 5n, grantHash)).toBe(false);
 });
 
 test('refuses an offer id that is not a number, without throwing', () => {

@@ -5,7 +5,7 @@ import { utf8 } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { columnMappingOf } from '../../../../../core/proofs/conditions/column-mapping.ts';
-import { type Requirement, WORDS_BYTES_MAX } from '../../../../../core/proofs/conditions/words.ts';
+import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../../../../core/proofs/conditions/words.ts';
 import { offerNotes } from '../../../../../core/sharing/trade/offer-notes.ts';
 import { statedPrice } from '../../../../../core/sharing/trade/stated-price.ts';
 import { concealedIn, listedIn, roundingOf } from '../../../../../core/sharing/trade/stated-rounding.ts';
@@ -82,7 +82,7 @@ test('an offer of 1,024 rounded columns fits into the market, even with the long
   expect(offerOf(wide('Pressure', 'bar'), last).lines.at(-1)).toContain('the columns 1–1016, which');
   const longest = wide('t'.repeat(298), 'u'.repeat(98));
   const { words, rounding, lines } = offerOf(longest, last);
-  expect(utf8(words).length).toBe(WORDS_BYTES_MAX);
+  expect(utf8(words).length).toBe(PUBLISHED_JSON_BYTES_MAX);
   expect(lines.at(-1)).toContain(`more columns are rounded (${1016 - (rounding?.columns.length ?? 0)})`);
   expect(concealedIn(rounding, last, longest)).toEqual([]);
 });
@@ -92,10 +92,10 @@ test("an offer's description omits the price only if it cannot fit in any other 
     const all = [number('t'.repeat(titleLength), 2, false)];
     return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }) as string;
   };
-  const room = WORDS_BYTES_MAX - wordsWith(0, {}).length;
+  const room = PUBLISHED_JSON_BYTES_MAX - wordsWith(0, {}).length;
   expect(JSON.parse(wordsWith(room - '"price":"500",'.length, { price: '500' })).price).toBe('500');
   expect(JSON.parse(wordsWith(room, { price: '500' }))).toEqual(JSON.parse(wordsWith(room, {})));
-  expect(wordsWith(room, { price: '500' })).toHaveLength(WORDS_BYTES_MAX);
+  expect(wordsWith(room, { price: '500' })).toHaveLength(PUBLISHED_JSON_BYTES_MAX);
 });
 
 test('the buyer detects rounding that the offer omitted or understated', () => {

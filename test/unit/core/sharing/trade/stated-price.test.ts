@@ -8,7 +8,7 @@ const wordsFor = (terms: typeof plain) => JSON.stringify(statedPrice(terms));
 
 function check(words: string, terms: typeof plain): Promise<void> {
   return requireStatedPrice(
-    { request: async () => terms as TradeRequest, offerWords: async () => ({ words, answer: 0n, grantHash: '0x' }) },
+    { request: async () => terms as TradeRequest, publishedOffer: async () => ({ words, answer: 0n, grantHash: '0x' }) },
     { offerId: 1n, requestId: '0x01' },
   );
 }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { emptyInstallation } from '../../../../../electron/main/installation/installation.ts';
 import { openInstallationFile } from '../../../../../electron/main/installation/installation-file.ts';
-import { chosenTheme, keptPlace, keptScreen, saveWindowState } from '../../../../../electron/main/windows/window-state-file.ts';
+import { chosenTheme, readSavedBounds, readSavedScreen, saveWindowState } from '../../../../../electron/main/windows/window-state-file.ts';
 import { shownMode } from '../../../../kit/runner/file-mode.ts';
 
 let folder: string;
@@ -33,14 +33,14 @@ test('the installation state can be saved and read back, and a disk error is rep
 
 test('the window position is saved, and a malformed or unwritable file is ignored', () => {
   saveWindowState(folder, place, '');
-  expect(keptPlace(folder)).toEqual(place);
+  expect(readSavedBounds(folder)).toEqual(place);
   for (const text of ['{"main": ', 'null', '{"main": null}', '{"main": {"x": "1"}}', JSON.stringify({ main: { ...place, width: 1 } })]) {
     writeFileSync(join(folder, 'window.json'), text);
-    expect(keptPlace(folder)).toBeUndefined();
+    expect(readSavedBounds(folder)).toBeUndefined();
   }
   const occupied = join(folder, 'file');
   saveWindowState(occupied, place, '');
-  expect(keptPlace(occupied)).toBeUndefined();
+  expect(readSavedBounds(occupied)).toBeUndefined();
 });
 
 test('the chosen theme can be read before the app is ready', () => {
@@ -53,10 +53,10 @@ test('the chosen theme can be read before the app is ready', () => {
 test('the window keeps its screen, but not the name of the open item', () => {
   const file = join(folder, 'window.json');
   saveWindowState(folder, { x: 0, y: 0, width: 1280, height: 820, maximized: false }, 'app://vouchsafe/index.html#/feeds/sources/press');
-  expect(keptScreen(folder)).toBe('#/feeds');
+  expect(readSavedScreen(folder)).toBe('#/feeds');
   expect(readFileSync(file, 'utf8')).not.toContain('press');
   for (const text of ['{}', 'null', '{"screen":7}', '{"screen":"/../secret.html"}']) {
     writeFileSync(file, text);
-    expect(keptScreen(folder)).toBe('');
+    expect(readSavedScreen(folder)).toBe('');
   }
 });

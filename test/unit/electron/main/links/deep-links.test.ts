@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { readLink } from '../../../../../electron/main/links/deep-links.ts';
-import { invitationAmong, linkAmong, wordsWithoutLongLink } from '../../../../../electron/main/links/link-scheme.ts';
+import { argsWithoutLongLink, invitationAmong, linkAmong } from '../../../../../electron/main/links/link-scheme.ts';
 
 const id = `0x${'ab'.repeat(32)}`;
 
@@ -69,8 +69,8 @@ test('an invitation is found among the arguments as a relative path, an absolute
 
 test('a link that is too long to pass to a running app is truncated, and other arguments are kept', () => {
   const long = `vouchsafe://offer/${'1'.repeat(50_000)}`;
-  expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', '--flag', long])).toEqual(['/usr/bin/vouchsafe', '--flag', 'vouchsafe:']);
-  expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', `--flag=${'1'.repeat(2000)}`, 'vouchsafe://offer/1'])).toBeNull();
+  expect(argsWithoutLongLink(['/usr/bin/vouchsafe', '--flag', long])).toEqual(['/usr/bin/vouchsafe', '--flag', 'vouchsafe:']);
+  expect(argsWithoutLongLink(['/usr/bin/vouchsafe', `--flag=${'1'.repeat(2000)}`, 'vouchsafe://offer/1'])).toBeNull();
   expect(linkAmong(['vouchsafe:'])).toBe('vouchsafe:');
   expect(() => readLink('vouchsafe:', ['owner'])).toThrow(expect.objectContaining({ code: 'LINK_INVALID' }));
 });

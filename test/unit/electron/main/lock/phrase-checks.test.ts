@@ -13,7 +13,7 @@ import {
 const phrase = `${'abandon '.repeat(23)}art`;
 /** Returns the problem as English text. */
 const messageOf = (problem: LocalizedText | null) => (problem === null ? null : english(problem));
-const mixed = Array.from({ length: 24 }, (_, place) => `word${String.fromCharCode(97 + place)}`).join(' ');
+const mixed = Array.from({ length: 24 }, (_, index) => `word${String.fromCharCode(97 + index)}`).join(' ');
 
 test('a phrase is accepted with any letter case and spacing, and a wrong word is reported by position', async () => {
   expect(await phraseProblem(`  ${phrase.toUpperCase().replaceAll(' ', '  ')}\n`)).toBeNull();

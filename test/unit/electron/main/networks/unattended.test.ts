@@ -17,7 +17,7 @@ test("notifies of a nearly used quota of a node's second storage node", async ()
   watchNetworks({
     services: { stateOf: () => 'running', isFailing: () => false, call },
     installation: { state: { networks: [{ id: 'forest', name: 'Forest', wanted: true, stage: 'ready' }] } },
-    places: { network: () => home },
+    appFolders: { network: () => home },
     notify: notice.resolve,
     log: notice.reject,
   } as never);

@@ -4,7 +4,7 @@ import { AppError } from '../../../../../core/base/app-error.ts';
 import { type ChannelName, contract, type SecretPurpose } from '../../../../../electron/ipc-contract.ts';
 import { askDelegate } from '../../../../../electron/main/calls/delegate-calls.ts';
 import { emptyInstallation, Installation } from '../../../../../electron/main/installation/installation.ts';
-import { userPlaces } from '../../../../../electron/main/places.ts';
+import { userFolders } from '../../../../../electron/main/places.ts';
 import { type DelegatePorts, Delegates } from '../../../../../electron/main/profiles/delegates.ts';
 import { workingBalanceFor } from '../../../../../electron/main/profiles/working-balance.ts';
 import type { ServicePlan } from '../../../../../electron/main/services/supervisor.ts';
@@ -41,7 +41,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '', coins = 100n
     profiles: { startVault: async () => 'vault' },
     installation,
     key,
-    places: userPlaces('/data'),
+    places: userFolders('/data'),
     onEvent: nothing,
     log: nothing,
   });

@@ -19,7 +19,7 @@ vi.mock('electron', () => ({
 
 test('a new notification replaces the oldest of 20 that nobody dismissed', () => {
   const titles = Array.from({ length: 45 }, (_, index) => say`Sale ${String(index)}`);
-  const ports = { words: english, isWanted: () => true, open: vi.fn() };
+  const ports = { translate: english, isWanted: () => true, open: vi.fn() };
   for (const title of titles) showNotice(ports, null, { about: { kind: 'offer', id: '1', side: 'owner' }, title, body: title });
   expect([...onScreen]).toEqual(titles.slice(-20).map(english));
 });

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type OfferView, offerView } from '../../../../../core/operations/offers.ts';
-import { buyerTurn, isAskedFirst, isDone, isProved, leadingOffer } from '../../../../../renderer/features/my-requests/buyer-turn.ts';
+import { buyerTurn, isDone, isProved, leadingOffer, needsConfirmation } from '../../../../../renderer/features/my-requests/buyer-turn.ts';
 
 const NOW = 1_800_000_000;
 const offer = (change: Partial<OfferView>): OfferView =>
@@ -78,7 +78,7 @@ describe('whose turn it is', () => {
 
   test('actions that move money ask for confirmation', () => {
     expect(
-      (['fetch', 'receive', 'buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge'] as const).filter(isAskedFirst),
+      (['fetch', 'receive', 'buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge'] as const).filter(needsConfirmation),
     ).toEqual(['buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge']);
   });
 });

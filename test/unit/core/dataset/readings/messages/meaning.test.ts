@@ -375,9 +375,12 @@ describe('times and units', () => {
     expect(new Set(decoding().send('m', { a: 1, ...more }))).toEqual(new Set(['aside unclear-time'])),
   );
 
-  test.each([{ bootTime: T(0) }, { cycleTime: 12 }, { bytes: 1.5e9 }, { next_service: '2026-01-01' }])('does not treat %j as a timestamp', (more) => {
-    expect(decoding().send('m', { a: 1, ...more })).toContain('m.a = 1');
-  });
+  test.each([{ bootTime: T(0) }, { cycleTime: 12 }, { bytes: 1.5e9 }, { next_service: '2026-01-01' }])(
+    'does not treat %j as a timestamp',
+    (more) => {
+      expect(decoding().send('m', { a: 1, ...more })).toContain('m.a = 1');
+    },
+  );
 
   test('asks about a frozen time, and follows the rule', async () => {
     const journal = messageJournal();

@@ -3,10 +3,10 @@ import { expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { english, say } from '../../../../../../core/base/sentence.ts';
 import { hasGrownFrom, withColumn } from '../../../../../../core/services/member/buying/fleets/columns.ts';
-import { holdUps } from '../../../../../../core/services/member/buying/fleets/hold-ups.ts';
+import { findBlockedMachines } from '../../../../../../core/services/member/buying/fleets/hold-ups.ts';
 import { findingsOf } from '../../../../../../core/services/member/buying/subscriptions/findings.ts';
 import { type FleetRecord, isNewFormat, tableIdOf } from '../../../../../../core/services/member/buying/subscriptions/fleet-records.ts';
-import { absentIn, misfitIn, needsNoDecision } from '../../../../../../core/services/member/buying/subscriptions/fleet-rules.ts';
+import { absentIn, canAcceptAutomatically, misfitIn } from '../../../../../../core/services/member/buying/subscriptions/fleet-rules.ts';
 import { type SubscriptionRecord, subscribedIn } from '../../../../../../core/services/member/buying/subscriptions/record.ts';
 import type { Snapshot } from '../../../../../../core/services/member/buying/subscriptions/snapshot.ts';
 import { CheckResults, storedChecksSchema } from '../../../../../../core/services/member/buying/subscriptions/stored-checks.ts';
@@ -14,7 +14,7 @@ import type { Subscription } from '../../../../../../core/services/member/buying
 import { VersionWatch } from '../../../../../../core/services/member/buying/subscriptions/version-watch.ts';
 import type { CatalogueSources } from '../../../../../../core/services/member/home/storage-nodes.ts';
 import { readVersionNumbers, versionNumbersAt } from '../../../../../../core/services/member/market/catalogue/read-version-numbers.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 import type { TaskOptions } from '../../../../../../core/services/scheduler/task.ts';
 import type { Calendar } from '../../../../../../core/sharing/listings/calendar.ts';
 import { deliveryOf } from '../../../../../../core/sharing/listings/delivery.ts';
@@ -92,11 +92,13 @@ test('a template column counts as absent if the feed lacks it, leaves it empty, 
 
 test('a new listing version is accepted automatically only for an invited machine with template columns and equal terms', () => {
   const next = (series: object[], more = {}) => listingWith(series, { version: 2, ...more });
-  expect(needsNoDecision(invited, unpromised, next([heat, oil]))).toBe(true);
-  expect(needsNoDecision({ template: { ...template, promise: { ...promise, between: [] } } }, unpromised, next([heat, oil]))).toBe(false);
+  expect(canAcceptAutomatically(invited, unpromised, next([heat, oil]))).toBe(true);
+  expect(canAcceptAutomatically({ template: { ...template, promise: { ...promise, between: [] } } }, unpromised, next([heat, oil]))).toBe(
+    false,
+  );
   const others = [{ price: '1' }, { terms: id('09') }, { sealedData: undefined }, { ended: true }].map((more) => next([heat, oil], more));
   for (const listing of [...others, next([heat, { ...oil, title: 'flow' }])])
-    expect(needsNoDecision(invited, unpromised, listing)).toBe(false);
+    expect(canAcceptAutomatically(invited, unpromised, listing)).toBe(false);
 });
 
 test("an added column keeps the table's id, and makes the home too new for 0.3.0", () => {
@@ -139,8 +141,8 @@ test('reports the machine whose unbought first offer blocks other machines, exce
     { name: 'B', ...machineWith({ open: [1] }) },
     { name: 'C', ...share },
   ];
-  expect([...(await holdUps(machines, async () => []))]).toEqual([['A', 'B']]);
-  expect([...(await holdUps(machines, async () => [10n]))]).toEqual([]);
+  expect([...(await findBlockedMachines(machines, async () => []))]).toEqual([['A', 'B']]);
+  expect([...(await findBlockedMachines(machines, async () => [10n]))]).toEqual([]);
 });
 
 test('suggests the budget that most paying machines have', () => {
@@ -149,7 +151,7 @@ test('suggests the budget that most paying machines have', () => {
 });
 
 test('gets the versions of 1,000 listings with two requests per node, and gives up if too many nodes are outdated', async () => {
-  const listingIds = Array.from({ length: 1000 }, (_, place): Hex => `0x${place}`);
+  const listingIds = Array.from({ length: 1000 }, (_, index): Hex => `0x${index}`);
   const listingVersions = vi.fn(async (some: Hex[]) => some.map(() => 3));
   const older = { listingVersions: async () => null };
   const ask = (...proxies: object[]) => versionNumbersAt({ proxies, quorum: 2 } as unknown as CatalogueSources, listingIds);
@@ -159,14 +161,14 @@ test('gets the versions of 1,000 listings with two requests per node, and gives 
 });
 
 test('refetches a listing only if a node reports a newer version, and only once if that report is false', async () => {
-  const machines = [1, 2].map((place) => {
+  const machines = [1, 2].map((index) => {
     const versions = { newest: { version: 1 }, refresh: vi.fn(async () => null) };
-    return { listingId: `0x${place}` as Hex, record: { fleet: {} }, versions, task: { wake: vi.fn() } };
+    return { listingId: `0x${index}` as Hex, record: { fleet: {} }, versions, task: { wake: vi.fn() } };
   });
   const add = vi.fn((_: TaskOptions) => undefined);
   const throttles = { listings: (_: AbortSignal, step: () => unknown) => step() };
   const watch = new VersionWatch(
-    { scheduler: { add }, throttles, changed: vi.fn() } as unknown as Member,
+    { scheduler: { add }, throttles, changed: vi.fn() } as unknown as MemberContext,
     machines as unknown as Subscription[],
   );
   const listener = vi.fn();

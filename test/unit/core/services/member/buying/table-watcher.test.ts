@@ -7,7 +7,7 @@ import { type GrowingTarget, machineKey, periodFileName } from '../../../../../.
 import { systemClock } from '../../../../../../core/adapters/system/system-clock.ts';
 import type { SubscriptionRecord } from '../../../../../../core/services/member/buying/subscriptions/record.ts';
 import { TableWatcher } from '../../../../../../core/services/member/buying/subscriptions/table-watcher.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 import { deliver, FIRST, machineOf, maintain, targetAt } from '../../../../../kit/tables/delivered-tables.ts';
 
@@ -22,7 +22,7 @@ async function watchedFleet() {
     checkTable: (target: GrowingTarget) => checkTable(target),
     deliveriesHeld: vi.fn((target: GrowingTarget, periods: number[]) => deliveriesHeld(target, periods)),
   };
-  const member = { scheduler, host, participant: { tables, clock: systemClock } } as unknown as Member;
+  const member = { scheduler, host, openHome: { tables, clock: systemClock } } as unknown as MemberContext;
   const machines = ['A', 'B', 'C'].map((name) => {
     const target = machineOf(targetAt(path), name);
     const writer = { wake: vi.fn(), findLosses: async () => false };

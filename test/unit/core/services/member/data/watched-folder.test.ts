@@ -21,7 +21,7 @@ import { overlapFinder } from '../../../../../../core/services/member/data/datas
 import { importTable } from '../../../../../../core/services/member/data/datasets/tables.ts';
 import { attachTerms, termsOfDataset } from '../../../../../../core/services/member/data/terms-of-use.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../../core/services/member/data/watched-folder/watched-folder.ts';
-import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../../core/services/member/home/participant.ts';
 import { beginDeletion } from '../../../../../../core/services/member/selling/deletion/delete-dataset.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
 import { recordReader } from '../../../../../../core/sharing/documents.ts';
@@ -34,7 +34,7 @@ let home = '';
 let folder = '';
 let nowMs = 0;
 let documents: MemoryDocuments;
-let participant: Participant;
+let openHome: OpenHome;
 /** The names of the datasets that the watcher has published. */
 let published: string[];
 
@@ -45,7 +45,7 @@ beforeEach(async () => {
   nowMs = Date.now();
   documents = new MemoryDocuments();
   published = [];
-  participant = {
+  openHome = {
     documents,
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
@@ -53,17 +53,17 @@ beforeEach(async () => {
     tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
     ...recordReader(documents, (error) => expect.fail(error.code)),
-  } as unknown as Participant;
+  } as unknown as OpenHome;
   await savePreset(documents, preset);
 });
 afterEach(() => rm(home, { recursive: true }));
 
-const overlapsOf = async (datasetId: Hex) => new Set((await overlapFinder(participant))(await lineageOf(participant, datasetId)).yes);
+const overlapsOf = async (datasetId: Hex) => new Set((await overlapFinder(openHome))(await lineageOf(openHome, datasetId)).yes);
 
 function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   return WatchedFolder.open({
-    participant,
-    publish: async (datasetId) => void published.push((await requireDataset(participant, datasetId)).name),
+    openHome,
+    publish: async (datasetId) => void published.push((await requireDataset(openHome, datasetId)).name),
     onChange: () => undefined,
     onGone: () => undefined,
     onFault: (error) => {
@@ -96,7 +96,7 @@ const newestOf = ({ files }: WatchedFolder) => files[0]?.datasetId as Hex;
 
 async function byHand(name: string, watched?: WatchedFolder): Promise<Hex> {
   const path = join(folder, name);
-  const { datasetId } = await importTable(participant, path, { name: parse(name).name, pseudonymIndex: 0, units: new Map() });
+  const { datasetId } = await importTable(openHome, path, { name: parse(name).name, pseudonymIndex: 0, units: new Map() });
   await watched?.note(path, datasetId);
   return datasetId;
 }
@@ -170,7 +170,7 @@ test('waits for the meaning of an unknown quality code, and applies chosen colum
   expect(await later(watched)).toEqual(['day.csv waiting']);
   await savePreset(documents, { ...presses, answers: { codes: { 7: 'good' } } });
   expect(await later(watched)).toEqual(['day.csv imported']);
-  const { columns } = await (await participant.tables).document(newestOf(watched));
+  const { columns } = await (await openHome.tables).document(newestOf(watched));
   expect(columns.map(({ title }) => title)).toEqual(['time', 'a level', 'b level']);
 });
 
@@ -191,7 +191,7 @@ test('does not import a file that was only touched or rewritten, even if its dat
   await write('new.csv', rows(3, 4));
   await later(watched);
   await later(watched);
-  await removeDataset(participant, newestOf(watched));
+  await removeDataset(openHome, newestOf(watched));
   await Promise.all([touch('old.csv'), writeFile(join(folder, 'new.csv'), '')]);
   await watched.poll();
   await write('new.csv', rows(3, 4));
@@ -205,7 +205,7 @@ test('asks before it imports a file that may have rows of a deleted dataset', as
   await later(watched);
   const datasetId = newestOf(watched);
   await later(watched);
-  await beginDeletion(participant, datasetId);
+  await beginDeletion(openHome, datasetId);
   await documents.remove(datasetDocument(datasetId));
   await Promise.all([write('log.csv', rows(2, 3)), write('copy.csv', rows(1, 2, 3)), write('other.csv', rows(7, 8))]);
   expect((await later(watched)).toSorted()).toEqual(['copy.csv waiting', 'log.csv waiting', 'other.csv imported']);
@@ -246,7 +246,7 @@ test.each([
   await change();
   expect(await later(watched)).toContain(`${name} waiting`);
   expect(reasonOf(watched)).toContain('rows that the dataset "log" has too');
-  expect(await datasets(participant)).toHaveLength(1);
+  expect(await datasets(openHome)).toHaveLength(1);
   const second = await byHand(name, watched);
   expect(await later(watched)).toContain(`${name} imported`);
   expect(watched.files[0]?.repeats).toBe('log');
@@ -280,13 +280,13 @@ test('imports files that raise a warning which the owner already saw when saving
   await write('first.csv', doubtful(1));
   expect(await later(watched)).toEqual(['first.csv waiting']);
   const request = { path: join(folder, 'first.csv'), columns: null, savePreset: { name: 'Tanks' }, pseudonymIndex: 0 };
-  await watched.note(request.path, (await importDataset(participant, request, {})).work.datasetId);
+  await watched.note(request.path, (await importDataset(openHome, request, {})).work.datasetId);
   await write('second.csv', doubtful(5));
   expect(await later(watched)).toEqual(['second.csv imported', 'first.csv imported']);
 });
 
 test('discards an import during which the file grew', async () => {
-  const tables = await participant.tables;
+  const tables = await openHome.tables;
   const { header } = tables;
   vi.spyOn(tables, 'header').mockImplementationOnce((path, importOptions) =>
     appendFile(join(folder, 'log.csv'), rows(3)).then(() => header(path, importOptions)),
@@ -295,7 +295,7 @@ test('discards an import during which the file grew', async () => {
   await write('log.csv');
   expect(await later(watched)).toEqual(['log.csv failed']);
   expect(await later(watched)).toEqual(['log.csv imported']);
-  expect(await datasets(participant)).toHaveLength(1);
+  expect(await datasets(openHome)).toHaveLength(1);
 });
 
 test('opens a document without hashes, and imports only the files that differ from their datasets', async () => {
@@ -307,7 +307,7 @@ test('opens a document without hashes, and imports only the files that differ fr
     known.push({ name, datasetId: await byHand(name) });
   }
   documents.texts.set('watched-folder', JSON.stringify({ version: 1, folder, quietSeconds: 60, known, begun: null }));
-  await removeDataset(participant, known.at(-1)?.datasetId as Hex);
+  await removeDataset(openHome, known.at(-1)?.datasetId as Hex);
   await Promise.all([touch('same.csv'), write('replaced.csv', rows(5, 6)), appendFile(join(folder, 'grown.csv'), rows(10))]);
   expect(await later(await open())).toEqual(['grown.csv waiting', 'replaced.csv imported', 'removed.csv imported', 'same.csv imported']);
   expect(published).toEqual(['replaced']);
@@ -317,19 +317,19 @@ test('a dataset gets the terms of use of its predecessors before it is published
   await write('january.csv');
   const january = await byHand('january.csv');
   const terms: (Hex | null)[] = [];
-  const watched = await watching({ publish: async (datasetId) => void terms.push(await termsOfDataset(participant, datasetId)) });
+  const watched = await watching({ publish: async (datasetId) => void terms.push(await termsOfDataset(openHome, datasetId)) });
   const add = (name: string, day: number) => write(name, rows(day)).then(() => later(watched));
   await add('february.csv', 3);
-  const research = await attachTerms(participant, january, 'Only for research.');
+  const research = await attachTerms(openHome, january, 'Only for research.');
   await add('march.csv', 4);
-  const own = await attachTerms(participant, newestOf(watched), 'Only for your own use.');
+  const own = await attachTerms(openHome, newestOf(watched), 'Only for your own use.');
   await add('april.csv', 5);
-  await attachTerms(participant, newestOf(watched), null);
+  await attachTerms(openHome, newestOf(watched), null);
   await add('may.csv', 6);
   await add('march.csv', 7);
   expect(terms).toEqual([null, research, own, null, own]);
   await write('june.csv', rows(8));
-  expect(await termsOfDataset(participant, await byHand('june.csv', watched))).toBe(own);
+  expect(await termsOfDataset(openHome, await byHand('june.csv', watched))).toBe(own);
 });
 
 test('imports a file only if a preset matches its header, and skips a file that was imported by hand', async () => {
@@ -357,7 +357,7 @@ test.each([
   await writeFile(join(folder, name), content);
   expect(await later(watched)).toEqual([`${name} waiting`]);
   expect(reasonOf(watched)).toContain(question);
-  expect(await datasets(participant)).toEqual([]);
+  expect(await datasets(openHome)).toEqual([]);
   await savePreset(documents, { ...preset, accepted: topicsOf(await inspectTable(join(folder, name))) });
   expect(await later(watched)).toEqual([`${name} imported`]);
 });
@@ -368,7 +368,7 @@ test("a file waits if its unit disagrees with the preset's, or if the import wou
   await write('feet.csv', rows(1, 2).replaceAll('.5', '.5 ft'));
   await write('fine.csv', rows(1, 2).replaceAll('.5', '.123456789012').replace('2.123456789012', '9.987654321098'));
   expect(await later(watched)).toEqual(['fine.csv waiting', 'feet.csv waiting']);
-  expect(await datasets(participant)).toEqual([]);
+  expect(await datasets(openHome)).toEqual([]);
 });
 
 test('an accepted loss of precision also applies to later files, but only for the same column', () => {
@@ -411,7 +411,7 @@ test('catches up on new files after a restart, and finishes an interrupted impor
   expect(await later(again)).toEqual(['second.csv imported', 'first.csv imported']);
   expect(again.files.map(({ cameUnwatched }) => cameUnwatched)).toEqual([true, false]);
   expect(published).toEqual(['first', 'second']);
-  expect(await datasets(participant)).toHaveLength(2);
+  expect(await datasets(openHome)).toHaveLength(2);
 });
 
 test('reports a missing folder, and imports its files when the folder reappears', async () => {
@@ -433,7 +433,7 @@ test('opens without a folder if its record is damaged, and reports the damage', 
   const damaged = new AppError('SEALED_DAMAGED', { what: 'Damaged.', consequence: 'Not used.', remedy: 'Restore it.' });
   vi.spyOn(documents, 'load').mockRejectedValue(damaged);
   const onUnreadable = vi.fn();
-  Object.assign(participant, recordReader(documents, onUnreadable));
+  Object.assign(openHome, recordReader(documents, onUnreadable));
   expect((await open()).folder).toBeNull();
   expect(onUnreadable.mock.calls).toEqual([[damaged]]);
 });

@@ -1,7 +1,7 @@
 /** Tests the list of steps that are not recorded yet. */
 import { expect, test } from 'vitest';
 import { outboxList } from '../../../../../../core/services/member/history/activity/outbox.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 
 test('says what each sent transaction is about', async () => {
   const kinds = {
@@ -15,9 +15,9 @@ test('says what each sent transaction is about', async () => {
     'revoke-delegate-1': 'identity',
     'cover-ab': 'other',
   };
-  const participant = { outbox: { pending: async () => Object.keys(kinds) }, savedAtMs: async () => 1 };
+  const openHome = { outbox: { pending: async () => Object.keys(kinds) }, savedAtMs: async () => 1 };
 
-  const steps = await outboxList({ participant, agenda: { views: () => [] } } as unknown as Member);
+  const steps = await outboxList({ openHome, agenda: { views: () => [] } } as unknown as MemberContext);
 
   expect(Object.fromEntries(steps.map(({ name, kind }) => [name, kind]))).toEqual(kinds);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { AppError } from '../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
-import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../../core/services/member/home/participant.ts';
 import { requirePublishedRequest } from '../../../../../../core/services/member/market/requests/published-requests.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
@@ -21,21 +21,21 @@ const requirement = {
 test('a buyer reads its own request from the home, but only if it is published', async () => {
   const outage = new AppError('CHAIN_UNREACHABLE', { what: 'No answer.', consequence: 'Nothing was read.', remedy: 'Try again.' });
   const documents = new MemoryDocuments();
-  const participant = {
+  const openHome = {
     documents,
     network: { chain: { chainId: 1 }, markets: [{ address: market }] },
     trade: { request: () => Promise.reject(outage) },
     index: { reading: (read: () => unknown) => read() },
     record: async () => undefined,
     records: async () => [],
-  } as unknown as Participant;
+  } as unknown as OpenHome;
   const terms = { price: '50', deadline: 1_800_000_000, exclusiveUntil: 0, everyReading: true };
   const facts = { version: 2, requestId, salt, pseudonymIndex: 0, buyer, words: JSON.stringify(requirement), terms } as const;
 
   await documents.save(requestDocument(requestId), { ...facts, state: 'drafted' });
-  await expect(requirePublishedRequest(participant, requestId)).rejects.toBe(outage);
+  await expect(requirePublishedRequest(openHome, requestId)).rejects.toBe(outage);
   await documents.save(requestDocument(requestId), { ...facts, state: 'published', publishedInBlock: 7 });
-  expect(await requirePublishedRequest(participant, requestId)).toMatchObject({
+  expect(await requirePublishedRequest(openHome, requestId)).toMatchObject({
     requirement,
     request: { requestId, market, buyer, price: 50n },
   });

@@ -15,8 +15,8 @@ import {
   type Listing,
   listingIn,
   PAGE_ENTRIES,
+  serializeListing,
   signEntry,
-  wordsOfListing,
 } from '../../../../../../core/sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../../../../core/sharing/trade/ports.ts';
 import { licenceOf, statedIn, termsHash } from '../../../../../../core/sharing/trade/terms-of-use.ts';
@@ -24,7 +24,7 @@ import { codeOf, createWorld, freshPseudonym, MemoryDocuments, network, type Wor
 
 const column = { kind: 'number', title: 'Pressure', unit: 'bar' } as const;
 const listing: Listing = { title: 'Pump', columns: [column], moreColumns: 0, rows: 9, period: null, keywords: [], terms: null };
-const words = wordsOfListing(listing);
+const words = serializeListing(listing);
 const owner = freshPseudonym();
 const other = freshPseudonym();
 const id = (number: number): Hex => toHex(toBigEndian(BigInt(number), 32));
@@ -105,7 +105,7 @@ describe('a proxy', () => {
 
 describe('a reader of the catalogue', () => {
   const read = async (proxies: readonly CatalogueProxy[], quorum = proxies.length, documents = new MemoryDocuments()) => [
-    ...(await readEntries({ proxies, quorum, place: network, documents })).values(),
+    ...(await readEntries({ proxies, quorum, deployment: network, documents })).values(),
   ];
   const liar = (entries: Entry[], next: Hex | null = null): CatalogueProxy => ({
     cataloguePage: async () => ({ version: 2, entries, next }),
@@ -160,7 +160,7 @@ describe('a reader of the catalogue', () => {
 });
 
 test('a listing of a wide table says how many columns it leaves out', () => {
-  const { columns = [], moreColumns = 0 } = listingIn(wordsOfListing({ ...listing, columns: Array(1024).fill(column) })) ?? {};
+  const { columns = [], moreColumns = 0 } = listingIn(serializeListing({ ...listing, columns: Array(1024).fill(column) })) ?? {};
   expect(columns.length).toBeGreaterThan(100);
   expect(columns.length + moreColumns).toBe(1024);
 });

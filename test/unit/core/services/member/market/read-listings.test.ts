@@ -49,7 +49,7 @@ const signed = (change: Partial<Listing> = {}, salt = 1) =>
     listingId: listingIdOf(owner.account.address, id(salt)),
     ...change,
   });
-const sourcesOf = (...proxies: CatalogueProxy[]) => ({ proxies, quorum: 1, place: network, documents: new MemoryDocuments() });
+const sourcesOf = (...proxies: CatalogueProxy[]) => ({ proxies, quorum: 1, deployment: network, documents: new MemoryDocuments() });
 
 let world: World;
 beforeEach(async () => {
@@ -80,7 +80,7 @@ test('a storage node never changes a stored version, and accepts no version afte
 test('a storage node returns the newest version numbers of 500 listings in one request', async () => {
   const { own, others } = await start();
   for (const version of [1, 2]) await own.putListing(await signed({ version }));
-  const unknown = Array.from({ length: 499 }, (_, place) => id(place));
+  const unknown = Array.from({ length: 499 }, (_, index) => id(index));
   expect(await others.listingVersions([listingId, ...unknown])).toEqual([2, ...unknown.map(() => 0)]);
 });
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { say } from '../../../../../../core/base/sentence.ts';
 import { networkHandlers } from '../../../../../../core/services/member/membership/network/handlers.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 import type { CeremonyWatch } from '../../../../../../core/sharing/ceremony.ts';
 
 test('reports the progress while the check runs, and none after it has failed', async () => {
@@ -12,7 +12,7 @@ test('reports the progress while the check runs, and none after it has failed', 
     onProgress?.(detail, 0.4);
     return check.promise;
   };
-  const handlers = networkHandlers({ participant: { checkKeys } } as unknown as Member);
+  const handlers = networkHandlers({ openHome: { checkKeys } } as unknown as MemberContext);
   const context = { signal: new AbortController().signal, onProgress: () => undefined };
   const checking = handlers['network.checkKeys']({}, context);
   expect(await handlers['network.keysProgress']({}, context)).toEqual({ step: 'ceremony', fraction: 0.4, detail });

@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { checkNameAtPayment, demandName, nameAtPayment } from '../../../../../../core/services/member/buying/purchases/owner-names.ts';
-import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../../core/services/member/home/participant.ts';
 import type { TradingHome } from '../../../../../../core/services/member/home/ports.ts';
 import { saveDelegate } from '../../../../../../core/services/member/membership/delegates/records.ts';
 import { requireOwnerName } from '../../../../../../core/services/member/membership/names/demands.ts';
@@ -181,7 +181,7 @@ test('a purchase needs exactly the required owner name, and remembers that name 
 test("a restore adopts a delegate's published name only if a majority of the authorities has signed it", async () => {
   const { address, entry, reader } = await scene();
   const entries = [entry([0, 1])];
-  const home = reader([serving(entries)]) as Participant;
+  const home = reader([serving(entries)]) as OpenHome;
   const funding = { pseudonymIndex: 0, payout: address, workingBalance: '1', topUpsMax: '1' };
   await saveDelegate(home.documents, { number: 0, name: 'gateway', address, state: 'working', ...funding });
   await restoreNames(home);

@@ -4,7 +4,7 @@ import { AppError } from '../../../../../../core/base/app-error.ts';
 import { say } from '../../../../../../core/base/sentence.ts';
 import { notRenewed } from '../../../../../../core/services/member/home/membership-errors.ts';
 import { renewIfDue } from '../../../../../../core/services/member/membership/identity/renewal.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 
 test('notifies once of a wrong clock, and again when the membership has ended', async () => {
   const endSeconds = 100;
@@ -14,8 +14,8 @@ test('notifies once of a wrong clock, and again when the membership has ended', 
     throw notRenewed(new AppError('REQUEST_STALE', text), [endSeconds], nowMs);
   };
   const host = { notify: vi.fn(), log: vi.fn() };
-  const participant = { clock: { nowMs: () => nowMs }, membership: { due: async () => [0], renew } };
-  const member = { participant, host, changed: vi.fn() } as unknown as Member;
+  const openHome = { clock: { nowMs: () => nowMs }, membership: { due: async () => [0], renew } };
+  const member = { openHome, host, changed: vi.fn() } as unknown as MemberContext;
   for (nowMs of [1000, 2000, 3000]) await renewIfDue(member, 0);
   expect(host.notify).toHaveBeenCalledTimes(1);
   nowMs = 1000 * (endSeconds + 1);

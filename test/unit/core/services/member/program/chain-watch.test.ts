@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { watchChain } from '../../../../../../core/services/member/program/chain-watch.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 import type { DocumentFamily } from '../../../../../../core/sharing/documents.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 
@@ -23,7 +23,7 @@ async function watching() {
   const home = { purchases: [] as object[], pending: [] as string[], hear: (_: object): void => undefined };
   const finish = vi.fn(async () => undefined);
   const resume = vi.fn();
-  const participant = {
+  const openHome = {
     pseudonyms: [{ address: '0x01' }],
     network: {},
     documents: { list: async () => home.purchases.map(() => 'bought-5') },
@@ -37,7 +37,7 @@ async function watching() {
   const agenda = { resume, view: vi.fn(), wake: vi.fn(), wakeOverdue: vi.fn() };
   const onFault = vi.fn();
   const scheduler = testScheduler({ onFault, closing: closing.signal });
-  watchChain({ scheduler, participant, agenda, changed: vi.fn(), closing: closing.signal } as unknown as Member);
+  watchChain({ scheduler, openHome, agenda, changed: vi.fn(), closing: closing.signal } as unknown as MemberContext);
   onTestFinished(() => {
     closing.abort();
     expect(onFault).not.toHaveBeenCalled();

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { resumeJob } from '../../../../../../core/services/member/program/job-steps.ts';
 import { Agenda } from '../../../../../../core/services/member/work/agenda/agenda.ts';
-import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
 import type { StoredDocument } from '../../../../../../core/sharing/documents.ts';
 import { saleDocument } from '../../../../../../core/sharing/trade/offer-workflow.ts';
@@ -37,13 +37,13 @@ test.each([
     onUnreadable: onFault,
     onFault,
   });
-  const participant = {
+  const openHome = {
     clock,
     membership: {},
     records: async () => [],
     documents: { load: async ({ name }: StoredDocument) => stored[name], list: async () => [] },
   };
-  const member = { agenda, participant } as unknown as Member;
+  const member = { agenda, openHome } as unknown as MemberContext;
   agenda.begin();
   await agenda.add(offer);
   await recording.promise;
@@ -56,8 +56,9 @@ test.each([
 test('the job of a forgotten offer ends, unless a user has asked for it', async () => {
   const job = { ...offer, paused: false, decided: { accept: false, confirm: false }, sinceMs: 0 };
   const caller = { signal: new AbortController().signal, onProgress: () => undefined };
-  const participant = { clock: { nowMs: () => 0 }, membership: {}, documents: new MemoryDocuments() };
-  const run = (attended: boolean) => resumeJob({ participant, agenda: { view: () => ({ attended }) } } as unknown as Member, job, caller);
+  const openHome = { clock: { nowMs: () => 0 }, membership: {}, documents: new MemoryDocuments() };
+  const run = (attended: boolean) =>
+    resumeJob({ openHome, agenda: { view: () => ({ attended }) } } as unknown as MemberContext, job, caller);
   expect(await run(false)).toEqual({ kind: 'done' });
   await expect(run(true)).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
 });

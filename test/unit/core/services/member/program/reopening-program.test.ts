@@ -4,13 +4,13 @@ import { openProgram } from '../../../../../../core/services/member/program/prog
 import { ReopeningProgram } from '../../../../../../core/services/member/program/reopening-program.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => undefined }));
-vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ openParticipant: vi.fn() }));
+vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ unlockMemberHome: vi.fn() }));
 vi.mock('../../../../../../core/services/member/recovery/restore/restore.ts', () => ({}));
 vi.mock('../../../../../../core/services/member/program/program.ts', () => ({ openProgram: vi.fn() }));
 
 test('stops although a job waits for a transaction that the chain never records', async () => {
   const job = Promise.withResolvers<void>();
-  const member = { agenda: { close: () => job.promise }, participant: { index: { provider: { destroy: job.resolve } } } };
+  const member = { agenda: { close: () => job.promise }, openHome: { index: { provider: { destroy: job.resolve } } } };
   vi.mocked(openProgram).mockResolvedValue({ member, begin: vi.fn(), close: () => job.promise } as never);
   const kept = new ReopeningProgram({} as never, {} as never, new Map(), vi.fn());
   await kept.open();

@@ -5,7 +5,12 @@ import { english } from '../../../../../../core/base/sentence.ts';
 import { newcomerSeat } from '../../../../../../core/services/authority/changes/seats.ts';
 import type { AuthorityBase } from '../../../../../../core/services/authority/context.ts';
 import { proposalCode, termsOf } from '../../../../../../core/sharing/authorities/changes/document.ts';
-import { changeWords, contentWithList, nextList, requireOnlyListChanged } from '../../../../../../core/sharing/authorities/changes/list.ts';
+import {
+  contentWithList,
+  describeAuthorityChange,
+  nextList,
+  requireOnlyListChanged,
+} from '../../../../../../core/sharing/authorities/changes/list.ts';
 import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../../core/sharing/network-file.ts';
 import { operatorKey } from '../../../../../kit/networks/network-file.ts';
 import { ChangeScene } from '../../../../../kit/services/change-scene.ts';
@@ -47,7 +52,7 @@ test('refuses a network file that changes more than the list of authorities', ()
 
 test('describes a changed key as a replacement of the authority, and gives the proposal a different fingerprint', () => {
   const proposal = proposalOf([a, { ...b, messageKey: c.messageKey }]);
-  const words = english(changeWords({ proposal, proposer: a }, [a, b]));
+  const words = english(describeAuthorityChange({ proposal, proposer: a }, [a, b]));
   expect(words).toContain('Company 1 wants to replace Company 2 (company-2.example) with Company 2');
   expect(words).toContain(proposalCode(proposal));
   expect(words).not.toContain(proposalCode(proposalOf([a, b])));
@@ -74,7 +79,7 @@ test('refuses a reordered list, because the operator would mistake it for a rene
 
 test('asks the operator to check that the proposer and every new or changed authority see the same 160-bit fingerprint', () => {
   const proposal = proposalOf([a, b, c]);
-  const words = (present: AuthorityCard[] | null) => english(changeWords({ proposal, proposer: a }, present));
+  const words = (present: AuthorityCard[] | null) => english(describeAuthorityChange({ proposal, proposer: a }, present));
   expect(words([a, b])).toMatch(/call these companies: Company 1, Company 3\. Check that each of them sees the code .*\.$/);
   expect(words(null)).toMatch(/call these companies: Company 1, Company 2, Company 3\. Check that each of them sees the code .*\.$/);
   expect(proposalCode(proposal)).toMatch(/^[0-9A-F]{4}(-[0-9A-F]{4}){9}$/);

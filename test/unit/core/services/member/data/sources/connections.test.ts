@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:cry
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { certificateViewOf } from '../../../../../../../core/adapters/sources/machine-errors.ts';
+import { describeServerCertificate } from '../../../../../../../core/adapters/sources/machine-errors.ts';
 import { faultOf } from '../../../../../../../core/adapters/sources/source-fault.ts';
 import { accessWith } from '../../../../../../../core/services/member/data/sources/machine-access.ts';
 import { certificate, writeCertificate } from '../../../../../../kit/services/certificate.ts';
@@ -11,7 +11,7 @@ import { startBroker } from '../../../../../../kit/sources/broker.ts';
 import { type SourceScene, sourceScene } from '../../../../../../kit/sources/source-scene.ts';
 
 const login = { user: 'anna', password: 'planted password' };
-const { fingerprint } = certificateViewOf(certificate);
+const { fingerprint } = describeServerCertificate(certificate);
 let scene: SourceScene;
 beforeAll(async () => {
   scene = await sourceScene();

@@ -112,7 +112,7 @@ test('a pause includes the periods in which it starts and ends, and earlier list
   const first = skippedField([[1, 2]]);
   const latest = skippedField(
     first.skipped,
-    Array.from({ length: SKIPPED_MAX }, (_, place) => [10 + place, 10 + place]),
+    Array.from({ length: SKIPPED_MAX }, (_, index) => [10 + index, 10 + index]),
   );
   expect([isSkipped([latest], 2), isSkipped([first, latest], 2), isSkipped([first, latest], 3)]).toEqual([false, true, false]);
   const inherited = inheritedSkipped(first.skipped, latest.skipped);

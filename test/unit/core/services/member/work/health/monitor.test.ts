@@ -120,7 +120,7 @@ describe('a source with a feed', () => {
 });
 
 describe('a broker with 50 feeds', () => {
-  const names = Array.from({ length: 50 }, (_, place) => `m${place}`);
+  const names = Array.from({ length: 50 }, (_, index) => `m${index}`);
   const startMachines = () => {
     for (const name of names) scene.machines.set(name, MINUTE_MS);
   };
