@@ -3,8 +3,8 @@
  * enough to delete. The expected time is the last saved reading plus the uptime since then. Jumps add up until the clock is corrected or
  * the user confirms the date.
  */
+import { DAY_MS } from './durations.ts';
 
-const DAY_MS = 86_400_000;
 /**
  * After a restart, only a gap longer than this counts as a jump, because the computer may simply have been off.
  * After any longer jump, a validator asks its operator to confirm the date.

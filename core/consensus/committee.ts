@@ -7,6 +7,7 @@
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
+import { majorityOf } from '../base/quorums.ts';
 import { groupMembersMax, groupsMax, publicKeyBytes } from './limits.ts';
 import type { Members } from './membership.ts';
 
@@ -22,11 +23,6 @@ export function unsafeGroupsOf(groups: number): number {
 /** Returns how many groups form a quorum: Q = floor((k + F) / 2) + 1. */
 export function quorumOf(groups: number): number {
   return Math.floor((groups + unsafeGroupsOf(groups)) / 2) + 1;
-}
-
-/** Returns how many members form a group's majority: q = floor(m / 2) + 1. */
-export function majorityOf(members: number): number {
-  return Math.floor(members / 2) + 1;
 }
 
 export class Committee {

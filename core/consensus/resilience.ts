@@ -2,7 +2,9 @@
  * Computes how many more failures a network tolerates, and how many Byzantine validators (members) could fork its chain.
  * The formulas follow docs/spec/consensus.md, "Guarantees".
  */
-import { majorityOf, quorumOf, unsafeGroupsOf } from './committee.ts';
+
+import { majorityOf } from '../base/quorums.ts';
+import { quorumOf, unsafeGroupsOf } from './committee.ts';
 
 /** The size of a group (`members`), and the number of its validators that can vote now (`able`). */
 export interface GroupStrength {

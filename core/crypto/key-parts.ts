@@ -26,11 +26,6 @@ export interface KeyShare {
   readonly share: G2Element;
 }
 
-/** Returns t, the size of the smallest majority among `count` authorities. */
-export function majorityOf(count: number): number {
-  return Math.floor(count / 2) + 1;
-}
-
 /** Converts a master secret to a share, for a network that has only one authority. Each part made from this share is a complete key. */
 export function wholeShareOf(engine: PairingEngine, { a, b, c }: MasterSecret): KeyShare {
   const { g2 } = engine;

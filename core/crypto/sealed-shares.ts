@@ -7,7 +7,8 @@
  */
 import { assert } from '../base/assert.ts';
 import type { Random } from '../base/ports.ts';
-import { majorityOf, type Twins } from './key-parts.ts';
+import { majorityOf } from '../base/quorums.ts';
+import type { Twins } from './key-parts.ts';
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
 import { lagrangeCoefficient, randomScalar, type Scalar } from './scalar.ts';
 import { interpolate, type PublicParameters, sharesOf } from './scheme-algebra.ts';

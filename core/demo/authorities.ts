@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
+import { DAY_SECONDS } from '../base/durations.ts';
 import { english } from '../base/sentence.ts';
 import { advanceBuying, saveBought } from '../services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../services/member/buying/requests/publish-request.ts';
@@ -22,7 +23,7 @@ import { isInTurn, judgesOf, judgingStartSeconds } from '../sharing/authorities/
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
-import { codeOf, DAY_SECONDS, DataNotFitting, PRICE, requirementFor } from './sale.ts';
+import { codeOf, DataNotFitting, PRICE, requirementFor } from './sale.ts';
 import { digestOf, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 

@@ -10,7 +10,7 @@ import { providerOf } from '../adapters/chain/connect.ts';
 import { askValidators } from '../adapters/chain/epoch-reader.ts';
 import { poll } from '../adapters/system/polling.ts';
 import type { Hex } from '../base/bytes.ts';
-import { majorityOf } from '../crypto/key-parts.ts';
+import { majorityOf } from '../base/quorums.ts';
 import type { OpenHome } from '../services/member/home/participant.ts';
 import { createMemberHome } from '../services/member/home/participant-home.ts';
 import { networkIn } from '../services/network/renewal.ts';

@@ -11,6 +11,7 @@ import { inspectTable } from '../adapters/import/inspect.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
+import { DAY_SECONDS } from '../base/durations.ts';
 import type { ErrorCode } from '../base/error-codes/index.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
@@ -52,7 +53,6 @@ export class DataNotFitting extends Error {
 }
 
 export const PRICE = 5n * 10n ** 18n;
-export const DAY_SECONDS = 24 * 3600;
 /** The buyer's exclusive period ends this many days after the request's deadline. */
 const EXCLUSIVE_DAYS = 30;
 

@@ -42,10 +42,12 @@ export const catalogueOperations = {
   /** Returns a preview of the dataset's catalogue entry. */
   'catalogue.proposal': vault.query(datasetRef, listingView),
   /** Publishes a dataset's description in the catalogue. The default title is the dataset's name. */
-  'catalogue.add': vault.action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), listingView),
-  'catalogue.remove': vault.action(datasetRef, done),
+  'catalogue.add': vault.action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), listingView, {
+    renewsMembership: true,
+  }),
+  'catalogue.remove': vault.action(datasetRef, done, { renewsMembership: true }),
   'terms.attached': vault.query(datasetRef, termsOfUseView),
-  'terms.attach': vault.action(datasetRef.extend({ text: z.string().nullable() }), termsOfUseView),
+  'terms.attach': vault.action(datasetRef.extend({ text: z.string().nullable() }), termsOfUseView, { renewsMembership: true }),
   'terms.text': vault.query(z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
   /** All requests that were ever published, newest first. `paid` counts their paid sales. */
   'market.requests': vault.query(searchRequest, pageView(pastRequestView)),

@@ -37,5 +37,5 @@ export const namingOperations = {
   /** Says what a request would reveal. It sends and stores nothing. */
   'naming.plan': vault.query(request, z.array(namingView)),
   /** Asks the authorities to confirm the name. Safe to repeat. A pending request continues in the background. */
-  'naming.request': vault.task(request, z.array(namingView), { cancellable: false }),
+  'naming.request': vault.task(request, z.array(namingView), { cancellable: false, renewsMembership: true }),
 } as const;

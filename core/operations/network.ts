@@ -137,6 +137,8 @@ export const networkOperations = {
   'network.keysProgress': vault.query(nothing, progressView.nullable()),
   'ceremony.get': vault.query(nothing, ceremonyStateView),
   /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
-  'ceremony.check': noWindow.task(nothing, ceremonyStateView.extend({ keys: keysView })),
-  'ceremony.contribute': vault.task(z.strictObject({ name: z.string() }), contributorView.extend({ isRehearsal: z.boolean() })),
+  'ceremony.check': noWindow.task(nothing, ceremonyStateView.extend({ keys: keysView }), { renewsMembership: true }),
+  'ceremony.contribute': vault.task(z.strictObject({ name: z.string() }), contributorView.extend({ isRehearsal: z.boolean() }), {
+    renewsMembership: true,
+  }),
 } as const;

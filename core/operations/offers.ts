@@ -177,8 +177,9 @@ export const offerOperations = {
       preview: previewLevel.exactOptional(),
     }),
     offerView,
+    { renewsMembership: true },
   ),
-  'offer.continue': vault.task(offerRef.extend({ acceptUnsealed }), offerView),
+  'offer.continue': vault.task(offerRef.extend({ acceptUnsealed }), offerView, { renewsMembership: true }),
   /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
   'offer.list': vault.query(
     searchRequest.extend({
@@ -213,5 +214,8 @@ export const offerOperations = {
   'offer.get': vault.query(offerRef.extend({ side: roleName.exactOptional(), everybody: z.boolean().exactOptional() }), offerView),
   'offer.trust': noWindow.query(nothing, tradeTrustView),
   /** Ends a trade. Fails unless the trade has ended in the way that the step asks for. */
-  'offer.step': vault.task(z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, { cancellable: false }),
+  'offer.step': vault.task(z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, {
+    cancellable: false,
+    renewsMembership: true,
+  }),
 } as const;

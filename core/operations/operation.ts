@@ -30,6 +30,8 @@ export interface WindowRules {
 }
 
 interface Options<Request, Response, WindowRequest, WindowResponse> extends WindowRules {
+  /** The operation may need a pseudonym that has not expired, so the program first renews the membership if that is due. */
+  readonly renewsMembership?: boolean;
   /** Narrows what a window may send. A window never names a path or a password; the main process adds them. */
   windowRequest?(request: Request): WindowRequest;
   /** Changes what a window gets. A call with a dialog may return null, because the user can cancel. */

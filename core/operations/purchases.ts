@@ -76,8 +76,10 @@ export const leftOutReasons = ['refunded', 'disputed', 'not-received', 'deleted'
 
 export const purchaseOperations = {
   /** Remembers the descriptions that the user has seen. Buying one of these offers fails if its owner has replaced it since. */
-  'purchase.read': noWindow.action(z.strictObject({ offers: z.array(offerRef.extend({ described: id32 })) }), done),
-  'purchase.fetch': vault.task(offerRef, offerView),
+  'purchase.read': noWindow.action(z.strictObject({ offers: z.array(offerRef.extend({ described: id32 })) }), done, {
+    renewsMembership: true,
+  }),
+  'purchase.fetch': vault.task(offerRef, offerView, { renewsMembership: true }),
   /**
    * `terms` is the hash of the terms of use that the buyer agrees to, and `described` is as in `purchase.read`.
    * The purchase is confirmed once the data passes its checks, unless `confirms` is false.
@@ -90,9 +92,10 @@ export const purchaseOperations = {
       confirms: z.boolean().exactOptional(),
     }),
     offerView,
+    { renewsMembership: true },
   ),
-  'purchase.receive': vault.task(offerRef, offerView),
-  'purchase.confirm': vault.task(offerRef, offerView),
+  'purchase.receive': vault.task(offerRef, offerView, { renewsMembership: true }),
+  'purchase.confirm': vault.task(offerRef, offerView, { renewsMembership: true }),
   /** Lists received data, newest first. */
   'received.list': vault.query(searchRequest.extend({ offerId: offerIdText.optional() }), pageView(receivedView)),
   'received.check': vault.task(offerRef, checksView),
@@ -124,7 +127,7 @@ export const purchaseOperations = {
         .exactOptional(),
       leftOut: z.array(offerRef.extend({ reason: z.enum(leftOutReasons), text: localizedText })).exactOptional(),
     }),
-    { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }) },
+    { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }), renewsMembership: true },
   ),
   'market.stated': vault.query(offerRef, statedView),
   'market.origin': vault.query(offerRef, originView),

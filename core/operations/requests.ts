@@ -187,9 +187,10 @@ export const requestOperations = {
     }),
     /** `lacksCoins` is set for a draft. It says that the buyer's balance is less than the price. */
     requirementView.extend({ lacksCoins: z.boolean().optional() }),
+    { renewsMembership: true },
   ),
-  'requirement.continue': vault.task(requirementRef, requirementView),
-  'requirement.discard': vault.action(requirementRef, done),
-  'requirement.close': vault.task(requirementRef, done, { cancellable: false }),
-  'requirement.reclaim': vault.task(requirementRef, final, { cancellable: false }),
+  'requirement.continue': vault.task(requirementRef, requirementView, { renewsMembership: true }),
+  'requirement.discard': vault.action(requirementRef, done, { renewsMembership: true }),
+  'requirement.close': vault.task(requirementRef, done, { cancellable: false, renewsMembership: true }),
+  'requirement.reclaim': vault.task(requirementRef, final, { cancellable: false, renewsMembership: true }),
 } as const;

@@ -3,6 +3,7 @@
  * record of which services were down in the last 24 hours.
  */
 import { z } from 'zod';
+import { DAY_MS } from '../base/durations.ts';
 import { errorView, path } from './shapes.ts';
 
 export const backupHoursMax = 30 * 24;
@@ -45,7 +46,6 @@ export function nearlyUsedQuotas(use: QuotaUse) {
   return quotas.filter(({ usedBytes, bytesMax }) => bytesMax > 0 && 5 * usedBytes >= 4 * bytesMax);
 }
 
-export const dayMs = 86_400_000;
 /**
  * A part of the network that can be down: a group of validators, the key service (`pkg`) or a storage node (`proxy`).
  * Parts are numbered from 1.
@@ -64,7 +64,7 @@ export type DaySpans = z.infer<typeof daySpans>;
  * If the previous sample is more than `gapMs` old, the time since then stays a gap.
  */
 export function withSample(spans: DaySpans, down: NetworkPart[], nowMs: number, gapMs: number): DaySpans {
-  const kept = spans.filter(({ toMs }) => toMs > nowMs - dayMs && toMs <= nowMs).slice(-4999);
+  const kept = spans.filter(({ toMs }) => toMs > nowMs - DAY_MS && toMs <= nowMs).slice(-4999);
   const last = kept.at(-1);
   if (last === undefined || nowMs - last.toMs > gapMs) return [...kept, { fromMs: nowMs, toMs: nowMs, down }];
   if (JSON.stringify(last.down) === JSON.stringify(down)) return kept.with(-1, { ...last, toMs: nowMs });
@@ -85,7 +85,7 @@ export function countsByHour(perSecond: readonly (number | null)[]): (number | n
   const counts = new Array<number | null>(24).fill(null);
   for (const [index, rate] of perSecond.entries()) {
     const hour = Math.floor((24 * index) / perSecond.length);
-    if (rate !== null) counts[hour] = (counts[hour] ?? 0) + Math.round((rate * dayMs) / 1000 / perSecond.length);
+    if (rate !== null) counts[hour] = (counts[hour] ?? 0) + Math.round((rate * DAY_MS) / 1000 / perSecond.length);
   }
   return counts;
 }

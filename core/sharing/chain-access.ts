@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
+import { DAY_MS } from '../base/durations.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../crypto/request-key.ts';
 import { hexOfLength } from './enrolment.ts';
@@ -15,7 +16,7 @@ import { nodeUrls } from './nodes/urls.ts';
 const TOKEN_INTERVAL_SECONDS = 300;
 export const TOKEN_MS_MAX = 2 * TOKEN_INTERVAL_SECONDS * 1000;
 /** How long a revoked member may still read the chain: 7 days to finish a sale, and 30 more to fetch its data. */
-export const REVOKED_ACCESS_MS = 37 * 24 * 3600_000;
+export const REVOKED_ACCESS_MS = 37 * DAY_MS;
 
 export const chainTokenPath = '/v3/chain-tokens';
 export const chainTokenSchema = z.object({ version: z.literal(3), token: z.string().regex(/^\d{1,12}\.0x[0-9a-f]{128}$/) });

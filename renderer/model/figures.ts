@@ -1,4 +1,6 @@
 /** Formats decimals, times and durations in the user's language. Decimals are never converted to floating point, so they stay exact. */
+
+import { DAY_MS } from '../../core/base/durations.ts';
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
 const formats = new Map<string, Intl.NumberFormat>();
@@ -67,7 +69,7 @@ export function utcDay(iso: string, language: string): string {
 }
 
 const units = [
-  ['day', 86_400_000],
+  ['day', DAY_MS],
   ['hour', 3_600_000],
   ['minute', 60_000],
   ['second', 1000],

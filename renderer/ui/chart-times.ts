@@ -1,5 +1,5 @@
 /** The labels of a time axis in the user's date format. */
-const DAY_SECONDS = 86_400;
+import { DAY_SECONDS } from '../../core/base/durations.ts';
 
 /**
  * Returns one label for each tick of the axis. `ticks` are Unix times, and `step` is the interval between ticks. Both are in seconds.

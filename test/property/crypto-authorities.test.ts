@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
+import { majorityOf } from '../../core/base/quorums.ts';
 import {
   decodeContribution,
   decodePublishedShares,
@@ -15,7 +16,7 @@ import {
 } from '../../core/crypto/authority-encodings.ts';
 import { addContributions, checkContribution, contribute } from '../../core/crypto/founding.ts';
 import { checkIdentityKey, decapsulateElement, encapsulateElement, randomElement, setUp } from '../../core/crypto/identity-encryption.ts';
-import { checkKeyPart, combineKeyParts, majorityOf, makeKeyPart, type Twins, wholeShareOf } from '../../core/crypto/key-parts.ts';
+import { checkKeyPart, combineKeyParts, makeKeyPart, type Twins, wholeShareOf } from '../../core/crypto/key-parts.ts';
 import type { G2Element } from '../../core/crypto/pairing-engine.ts';
 import { randomScalar, type Scalar } from '../../core/crypto/scalar.ts';
 import {

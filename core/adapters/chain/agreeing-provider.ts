@@ -8,6 +8,7 @@ import { type EthersError, isError, makeError, toQuantity } from 'ethers';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue, type TaskQueue } from '../../base/task-queue.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -30,7 +31,7 @@ const LAG_BLOCKS_MAX = 32n;
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 300;
 const IN_FLIGHT_MAX = 4;
-const DISSENT_REPORTED_MS = 24 * 3_600_000;
+const DISSENT_REPORTED_MS = DAY_MS;
 
 /**
  * Picks one of the nodes' results where honest nodes may differ, such as a gas price. `numbers` is sorted, the highest first.

@@ -5,6 +5,7 @@
  */
 import { makeError } from 'ethers';
 import { type AppError, isAppError } from '../../base/app-error.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import { say } from '../../base/sentence.ts';
 import { chainTokenPath, chainTokenSchema, TOKEN_MS_MAX, tokenNeeded } from '../../sharing/chain-access.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
@@ -25,7 +26,7 @@ const OPTIONAL_MS = 4000;
  * A request is signed with the node's time, but at most this far ahead of our clock.
  * Otherwise a malicious node could report a time in the far future, and keep the signed request until then.
  */
-const AHEAD_MS_MAX = 2 * 24 * 3600_000;
+const AHEAD_MS_MAX = 2 * DAY_MS;
 
 /** The tokens of one member or service for all nodes. All its chain connections share this object. */
 export class ChainAccess {

@@ -2,10 +2,12 @@
  * Implements `vouchsafe dataset cut`, which makes a *part*: a new dataset with chosen columns and a time range of an existing one.
  * A part can also be reduced to one row per interval, and have columns rounded or renamed.
  */
+
+import { DAY_MS } from '../../base/durations.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
 import { type CutChoice, takes } from '../../dataset/table/cut-choice.ts';
 import { titleList } from '../../dataset/table/cut-plan.ts';
-import { DAY_MS, intervalUnits } from '../../dataset/table/intervals.ts';
+import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { decimalsOf } from '../../dataset/table/table.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import type { ColumnView, DatasetView } from '../../operations/datasets.ts';

@@ -6,6 +6,7 @@
 
 import { Option } from 'commander';
 import { textFile } from '../../adapters/system/text-file.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { type FeedSetting, gapWaitSetting, mapFeedSettings, settingText, WAIT_SECONDS_MAX } from '../../base/feed-settings.ts';
 import { type Licence, licences } from '../../base/licences.ts';
 import { say } from '../../base/sentence.ts';
@@ -13,7 +14,6 @@ import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { type ColumnChoice, type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
 import { parseInterval } from '../datasets/cut-action.ts';

@@ -6,6 +6,7 @@
 
 import { join } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
+import { storageQuorum } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { changeProxies } from '../../services/operator/changes/proxies.ts';
 import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/proxy/creation.ts';
@@ -53,7 +54,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier requests stay on their original market.`);
   else print('The network has these storage nodes already.');
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);
-  print(`An offer needs ${2 * threshold - 1} of these storage nodes, and a delivery needs ${threshold}.`);
+  print(`An offer needs ${storageQuorum(threshold)} of these storage nodes, and a delivery needs ${threshold}.`);
   for (const url of retired) print(`This storage node is retired, but must keep running until its trades have ended: ${url}`);
   await waitForServices(network);
 }

@@ -4,6 +4,7 @@
  * A requirement has one *slot* for each requested column, and each slot has *claims*, such as a lower bound for the mean.
  */
 
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { english } from '../../base/sentence.ts';
 import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
@@ -22,7 +23,7 @@ import {
   wholeNumber,
 } from '../arguments.ts';
 import { printMessage, warn, warnIgnored } from '../output.ts';
-import { DAY_SECONDS, describeClaim, slotName } from '../trades/trade-text.ts';
+import { describeClaim, slotName } from '../trades/trade-text.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 

@@ -5,6 +5,7 @@
 
 import type { AppError } from '../../base/app-error.ts';
 import { isFree } from '../../base/coins.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
@@ -83,8 +84,6 @@ const repaid: Readonly<Record<TradeSide, readonly SaleState[]>> = {
   owner: ['paid', 'no-verdict', 'unsold'],
   buyer: ['at-fault', 'no-verdict'],
 };
-
-export const DAY_SECONDS = 24 * 3600;
 
 const factLabels: Readonly<Record<string, string>> = {
   values: 'values',

@@ -3,8 +3,8 @@
  * range, thin the rows to one per interval, and round or rename columns. Columns are identified by their positions in the original table.
  */
 import { z } from 'zod';
+import { DAY_MS } from '../../base/durations.ts';
 import { COLUMNS_MAX } from './constants.ts';
-import { DAY_MS } from './intervals.ts';
 import { decimalsOf } from './table.ts';
 
 /** The ways to combine the values of an interval into one. */

@@ -3,10 +3,10 @@
  * All times are Unix milliseconds. An interval in which summer time begins or ends is shorter or longer.
  * The hour that repeats gets its own intervals if they last at most an hour.
  */
+
+import { DAY_MS } from '../../base/durations.ts';
 import type { Zone } from '../import/time/zones.ts';
 import { ZONE_SECONDS_MAX } from './exported.ts';
-
-export const DAY_MS = 86_400_000;
 
 /** The milliseconds of each unit in which people write the length of an interval, longest first. */
 export const intervalUnits = { d: DAY_MS, h: 3_600_000, min: 60_000, s: 1000, ms: 1 } as const;

@@ -2,6 +2,8 @@
  * Parses the dates and times that a user types in the app or on the command line.
  * The parser never guesses: ambiguous input such as `03/04/2026` is refused, with a suggested spelling for each meaning.
  */
+
+import { DAY_SECONDS } from '../../base/durations.ts';
 import type { ImportOptions } from '../import/options.ts';
 import { isoTime, TimeScanner } from '../import/time/times.ts';
 import { offsetText, Zone } from '../import/time/zones.ts';
@@ -18,7 +20,6 @@ export interface TypedTime {
   readonly isDay: boolean;
 }
 
-const DAY = 86_400;
 const UTC = Zone.named('UTC') as Zone;
 const months = 'january february march april may june july august september october november december'.split(' ');
 const weekdays = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
@@ -38,7 +39,7 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   if (!day.ok) return refusal(day.problem, offered(day.suggestions.map((each) => each + text.slice(date.length))));
   const midnight = Date.parse(day.value) / 1000;
   if (hour === undefined) {
-    const clock = edge === 'start' ? midnight : midnight + DAY;
+    const clock = edge === 'start' ? midnight : midnight + DAY_SECONDS;
     return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), day.value);
   }
 
@@ -53,7 +54,7 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   const [offset, ...others] = named.value.offsetsOf(clock);
   if (offset !== undefined && others.length === 0)
     return timeAt(localMs - offset * 1000, `${day.value}T${time}${zoneText && offsetText(offset)}`);
-  const around = [clock - DAY, clock + DAY].map((at) => offsetText(named.value.offsetAt(at)));
+  const around = [clock - DAY_SECONDS, clock + DAY_SECONDS].map((at) => offsetText(named.value.offsetAt(at)));
   return refusal(offset === undefined ? 'nonexistent' : 'ambiguous', inZones(around));
 }
 
@@ -66,7 +67,7 @@ export function readStart(typed: string, { zone: name = 'UTC', repeatedHour }: I
   const scanner = new TimeScanner();
   let read = readTime(typed, 'start', zone);
   if (!read.ok && read.problem === 'invalid' && /^\d{4}-/.test(typed) && scanner.date(typed, 'year-first'))
-    read = readTime(isoTime({ seconds: scanner.days * DAY + scanner.clock, nanos: scanner.nanos }, scanner.offset), 'start', zone);
+    read = readTime(isoTime({ seconds: scanner.days * DAY_SECONDS + scanner.clock, nanos: scanner.nanos }, scanner.offset), 'start', zone);
   if (read.ok) return { ok: true, value: read.value.written };
   // If only the zone makes the time ambiguous, its hour occurs twice. The suggestions are then summer time and standard time.
   const isRepeated = repeatedHour !== undefined && read.problem === 'ambiguous' && readTime(typed).ok;

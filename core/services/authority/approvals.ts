@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import {
@@ -30,7 +31,7 @@ const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
 /** The number of closed proposals to keep in each state, and for how long after their deadline. */
 const CLOSED_MAX = 256;
-const HISTORY_MS = 30 * 86_400_000;
+const HISTORY_MS = 30 * DAY_MS;
 
 const storedSchema = approvalSchema.extend({ support: supportSchema });
 const document = singleDocument('authority-approvals', z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) }));

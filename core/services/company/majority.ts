@@ -22,7 +22,7 @@ import type { Network } from '../../sharing/network-file.ts';
  * Returns null until the network's creator has handed control over to the authorities, because no approvals are needed before that.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
-export async function majorityOf(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
+export async function openMajority(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
   if (network.authorities === undefined) return null;
   const majority = new Majority(provider, network, own);
   return (await majority.reader.state()).networkFile === null ? null : majority;

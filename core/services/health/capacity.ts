@@ -2,8 +2,9 @@
  * Calculates whether enough of a network's services work for members to trade, and how many more of each kind could fail.
  * The network's health check uses this, and so does the advice on whether a company can switch off its node.
  */
+
+import { majorityOf, storageQuorum } from '../../base/quorums.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { Abilities, Service } from './abilities.ts';
 
@@ -24,7 +25,7 @@ export function spareOf(network: Network, abilities: Abilities, counts: (service
     groups.map((group) => ({ members: group.length, able: group.filter(counts).length })),
   );
   const validators = groups.length > 0 && makesBlocks ? membersToSpare : -1;
-  const receipts = 2 * network.threshold - 1;
+  const receipts = storageQuorum(network.threshold);
   const servesReads = (service: Service) => counts(service.problem?.code === 'storage-full' ? { ...service, ability: 'able' } : service);
   return {
     validators: isExternal ? Number.POSITIVE_INFINITY : validators,

@@ -5,10 +5,10 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { DAY_MS } from '../../base/durations.ts';
 import type { DiskForecast } from '../../operations/node-status.ts';
 import { intactJsonIn, putJson } from '../company/files.ts';
 
-const DAY_MS = 86_400_000;
 const HISTORY_MS = 25 * DAY_MS;
 const WEEK_DAYS = 7;
 /** The median of three rates ignores one outlier. */

@@ -10,6 +10,7 @@ import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { genesisHash } from '../../ledger/genesis.ts';
 import { nodeEndpoints } from '../../sharing/chain-access.ts';
@@ -49,7 +50,7 @@ export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readon
     refuseChange(
       say`You can set how many nodes must agree only for an external chain. On this network's own chain, programs verify each answer.`,
     );
-  const majority = Math.floor(rpcUrls.length / 2) + 1;
+  const majority = majorityOf(rpcUrls.length);
   const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))
     refuseChange(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);

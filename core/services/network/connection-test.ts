@@ -10,6 +10,7 @@ import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { hostsAndPorts } from '../../base/hosts.ts';
 import type { Clock } from '../../base/ports.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
 import { issuerAt } from '../../sharing/network-certificates.ts';
@@ -72,7 +73,7 @@ function serviceGroupsOf(network: Network): ServiceGroup[] {
   const chainNode = (url: string): ProbedHost => ({ url: originOf({ url }), authority: issuerAt(network, url), isService: false });
   const authorities = network.authorities?.members ?? [network.pkg];
   return [
-    { hosts: authorities.map(service), needed: Math.floor(authorities.length / 2) + 1 },
+    { hosts: authorities.map(service), needed: majorityOf(authorities.length) },
     { hosts: network.proxies.map(service), needed: network.threshold },
     { hosts: network.chain.rpcUrls.map(chainNode), needed: network.agreement ?? 1 },
   ];

@@ -19,7 +19,7 @@ import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system
 import { callSchema } from '../../sharing/authorities/calls.ts';
 import { type Documents, documentFamily } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { Majority, majorityOf } from '../company/majority.ts';
+import { Majority, openMajority } from '../company/majority.ts';
 import { passPowers } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
@@ -59,7 +59,7 @@ export class OperatorPowers {
    */
   readonly majority = async (): Promise<Majority | null> => {
     const { provider, network, treasuryKey, authority } = this.#parts;
-    const majority = await majorityOf(provider, network, authority);
+    const majority = await openMajority(provider, network, authority);
     if (majority !== null) await passPowers(provider, treasuryKey, network);
     return majority;
   };
@@ -89,7 +89,7 @@ export class OperatorPowers {
     const { provider, network, authority, pkg } = this.#parts;
     const registry = network.contracts.entityRegistry;
     const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, registry, pseudonym);
-    const majority = await majorityOf(provider, network, authority);
+    const majority = await openMajority(provider, network, authority);
     if (majority === null) {
       for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
         const data = encodeCall('entityRegistry', 'revoke(address,bytes)', [pseudonym, signature]);

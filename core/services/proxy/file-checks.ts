@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import type { BlobStore } from '../../adapters/blobs/blob-store.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { toHex } from '../../base/bytes.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import type { Clock } from '../../base/ports.ts';
 import type { DamagedFiles, HeldFile } from './damaged-files.ts';
 
@@ -17,7 +18,7 @@ CREATE TABLE file_check (began_ms INTEGER NOT NULL, checked TEXT) STRICT;
 INSERT INTO file_check VALUES (0, NULL)`;
 
 /** The time between two passes over all files. It is longer for an object storage bucket, because reading from one can cost money. */
-const PASS_MS = { disk: 7 * 86_400_000, bucket: 30 * 86_400_000 };
+const PASS_MS = { disk: 7 * DAY_MS, bucket: 30 * DAY_MS };
 const STEP_FILES = 100;
 const STEP_BYTES = 64 * 2 ** 20;
 

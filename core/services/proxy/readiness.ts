@@ -9,6 +9,7 @@ import type { BlobStore } from '../../adapters/blobs/blob-store.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { partialSuffix } from '../../adapters/system/atomic-file.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
 import { addReadinessRoute, probe, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
@@ -26,7 +27,6 @@ interface ReadinessPorts extends Reporter {
   readonly hasBucket: boolean;
 }
 
-const DAY_MS = 86_400_000;
 const unusedPseudonym = toHex(new Uint8Array(20));
 
 /** Checks the disk, the quota, the bucket and the chain, with the same calls that an upload makes. */

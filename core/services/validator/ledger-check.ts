@@ -4,6 +4,7 @@
  */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { type LedgerChoice, removeSpare } from '../../adapters/ledger/spare-ledgers.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { CheckedStore } from '../../ledger/ledger-store.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
@@ -11,7 +12,7 @@ import type { Stoppable } from '../scheduler/supervised-service.ts';
 
 /** The delay before the first check, which lets the validators start first. */
 export const CHECK_AFTER_MS = 10_000;
-const CHECK_EVERY_MS = 14 * 86_400_000;
+const CHECK_EVERY_MS = 14 * DAY_MS;
 const ENTRIES_PER_REPORT = 250_000;
 
 interface LedgerCheck {

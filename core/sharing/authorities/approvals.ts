@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { say } from '../../base/sentence.ts';
@@ -14,7 +15,6 @@ import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
 import { applicantSchema, reasonSchema } from '../pkg-messages.ts';
 import { type AuthoritiesCall, callSchema } from './calls.ts';
 
-const DAY_SECONDS = 24 * 3600;
 /** A proposal waits for approvals for at most this long. */
 export const APPROVAL_SECONDS = 7 * DAY_SECONDS;
 

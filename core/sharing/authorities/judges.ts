@@ -7,15 +7,15 @@
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError } from '../../base/app-error.ts';
 import { concatBytes, type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
 import { type ChainReader, entityRoles } from '../chain-reader.ts';
 import type { Network } from '../network-file.ts';
 import type { TradeOffer } from '../trade/market.ts';
 import { panelOf } from './panel.ts';
 import { isEarlierMarket } from './split.ts';
 
-const DAY_SECONDS = 24 * 3600;
 /** The time from a purchase until the sale times out. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
 /**

@@ -5,8 +5,8 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import { listed, say } from '../../base/sentence.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
 import type { AuthorityCard, Network } from '../network-file.ts';
 import { transientErrors } from '../service-ports.ts';
 import { approvalsMissing } from './approvals.ts';

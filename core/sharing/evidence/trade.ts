@@ -4,6 +4,7 @@
  * It computes each id from the calls, as the contracts do, so a transaction of another trade never fits.
  */
 import type { Hex } from '../../base/bytes.ts';
+import { storageQuorum } from '../../base/quorums.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
@@ -94,7 +95,7 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
   const mapping = readPublishedMapping(offer.words, requirement, offer.statement.answer, hash);
   demand(mapping !== null, say`the offer describes other columns than it proves`);
   const signers = offer.receipts.length > market.proxies.length ? [] : receiptSigners(offer, chainId, market);
-  demand(signers.length >= 2 * market.threshold - 1, say`too few storage nodes have promised to deliver the data`);
+  demand(signers.length >= storageQuorum(market.threshold), say`too few storage nodes have promised to deliver the data`);
 
   // An unsold offer can be made again under the same id, with other columns or terms. `described` says which version was bought.
   const purchase = successfulCall(steps.purchase, 'buy', [market.address], codec);

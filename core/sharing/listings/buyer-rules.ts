@@ -7,6 +7,7 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { isSameExtent } from '../../dataset/table/extent.ts';
 import { claimIn } from '../trade/preview-claim.ts';
@@ -231,8 +232,12 @@ export interface RequestTimes {
   /** How long after the last period the owner can still deliver. */
   readonly late: number;
 }
-const DAY = 86_400;
-export const requestTimes: RequestTimes = { life: 28 * DAY, longest: ORDER_SECONDS_MAX, ahead: 3 * DAY, late: 7 * DAY };
+export const requestTimes: RequestTimes = {
+  life: 28 * DAY_SECONDS,
+  longest: ORDER_SECONDS_MAX,
+  ahead: 3 * DAY_SECONDS,
+  late: 7 * DAY_SECONDS,
+};
 
 export function endSeconds(snapshot: SubscriptionSnapshot): number {
   return periodRange(snapshot.subscribed.cadence, limitsOf(snapshot).last).toMs / 1000;

@@ -4,12 +4,13 @@
  * Invariant: the hours in a later version of the listing apply only from that version's time.
  * Stored versions never change, so the results for the past do not change either.
  */
+
+import { DAY_MS, DAY_SECONDS } from '../../base/durations.ts';
 import type { Zone } from '../../dataset/import/time/zones.ts';
-import { DAY_MS } from '../../dataset/table/intervals.ts';
 import { type Weekday, type WorkingHours, weekdays } from '../../dataset/working-hours.ts';
 import type { FeedPromise } from './coverage.ts';
 import type { Listing } from './listing.ts';
-import { type Cadence, DAY_SECONDS, type PeriodRange, periodRange, zoneNamed } from './periods.ts';
+import { type Cadence, type PeriodRange, periodRange, zoneNamed } from './periods.ts';
 
 /**
  * The history of a feed's working hours. Each entry applies until the next one.

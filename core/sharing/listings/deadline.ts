@@ -3,7 +3,9 @@
  * Its owner can promise to record each period on the chain within a fixed time after the period ends.
  * This file computes and checks that deadline. Only block timestamps count, and not the clocks of the parties (docs/spec/deadlines.md).
  */
-import { type Cadence, DAY_SECONDS, periodRange } from './periods.ts';
+
+import { DAY_SECONDS } from '../../base/durations.ts';
+import { type Cadence, periodRange } from './periods.ts';
 
 /** The minimum time that an owner has to upload a finished period and record it on the chain. */
 export const RECORDING_SECONDS = 600;

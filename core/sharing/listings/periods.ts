@@ -5,12 +5,12 @@
  */
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
+import { DAY_MS, DAY_SECONDS } from '../../base/durations.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
-import { DAY_MS, firstWhere } from '../../dataset/table/intervals.ts';
+import { firstWhere } from '../../dataset/table/intervals.ts';
 
 export const PERIOD_SECONDS_MIN = 900;
-export const DAY_SECONDS = 86_400;
 
 export function isPeriodLength(seconds: number): boolean {
   return Number.isInteger(seconds) && seconds >= PERIOD_SECONDS_MIN && DAY_SECONDS % seconds === 0;

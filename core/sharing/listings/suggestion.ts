@@ -3,6 +3,7 @@
  * Conditions are public, so the suggestions use round numbers that reveal little about single readings.
  */
 
+import { DAY_MS } from '../../base/durations.ts';
 import { roleByName } from '../../dataset/column-role.ts';
 import { decimalText, indexOfFact } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
@@ -82,7 +83,7 @@ function claimsOf({ kind, title, unit, facts, decimals }: KnownColumn): Claim[] 
   }
   const day = 86_400n * powerOfTen(decimals);
   // A time beyond the range of dates gives a bound that no column meets, and the caller drops it.
-  const dateOf = (days: bigint) => new Date(Number(days) * 86_400_000).toJSON()?.slice(0, 10) ?? 'never';
+  const dateOf = (days: bigint) => new Date(Number(days) * DAY_MS).toJSON()?.slice(0, 10) ?? 'never';
   return [
     values,
     { fact: 'earliest', atLeast: dateOf(floorDivide(fact('earliest'), day)) },

@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import { DAY_MS, DAY_SECONDS } from '../../base/durations.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
@@ -12,7 +13,7 @@ import { compareDecimals, parseDecimal } from '../../dataset/decimal.ts';
 import { TIME_TITLE } from '../../dataset/readings/table-of-readings.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
-import { DAY_MS, intervalText } from '../../dataset/table/intervals.ts';
+import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isConverted, readUnit } from '../../dataset/units/spelling.ts';
 import { columnsAsked, plain } from '../../proofs/conditions/columns-asked.ts';
@@ -20,7 +21,7 @@ import { type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.t
 import { boundIn, neededValues } from './coverage.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS, recordsWithin } from './deadline.ts';
 import type { ListedFeed, Listing } from './listing.ts';
-import { type Cadence, cadenceSchema, DAY_SECONDS, shortestPeriodMs } from './periods.ts';
+import { type Cadence, cadenceSchema, shortestPeriodMs } from './periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
 export const TEMPLATE_FORMAT = 'vouchsafe-template-1';

@@ -5,7 +5,7 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
-import { DAY_MS } from '../../dataset/table/intervals.ts';
+import { DAY_MS } from '../../base/durations.ts';
 import type { SaleState } from '../trade/market.ts';
 import { type Calendar, isOff } from './calendar.ts';
 import type { ListedFeed } from './listing.ts';

@@ -6,7 +6,7 @@
  */
 import canonicalize from 'canonicalize';
 import type { Hex } from '../../base/bytes.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import type { ValidatorList } from '../../ledger/validators.ts';
 import { withList } from '../authorities/changes/list.ts';
 import { keysId } from '../ceremony.ts';

@@ -7,8 +7,8 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { hostAndPort } from '../../base/hosts.ts';
+import { majorityOf } from '../../base/quorums.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
 import { missingFrom, shownUrl } from '../authorities/call-words.ts';
 import { lostNamesWarnings } from '../authorities/changes/list.ts';

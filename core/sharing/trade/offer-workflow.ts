@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { storageQuorum } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { createSharedTasks } from '../../base/shared-tasks.ts';
 import { encodeGrantContext, type GrantContext } from '../../crypto/context.ts';
@@ -221,7 +222,7 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   };
   const receipts: { readonly account: Hex; readonly receipt: Hex }[] = [];
   const failures: AppError[] = [];
-  const needed = 2 * market.threshold - 1;
+  const needed = storageQuorum(market.threshold);
   for await (const response of resultsOf(proxies(keysOf(work.pseudonymIndex)), sign, () => receipts.length >= needed)) {
     if ('failure' in response) {
       failures.push(response.failure);

@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { app } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -13,7 +14,7 @@ import { fetchSignedUpdate, ownPlatform } from './signed-update.ts';
 
 /** The delay of the first check, and the interval between checks. */
 const firstPollMs = 30_000;
-const pollEveryMs = 24 * 3600_000;
+const pollEveryMs = DAY_MS;
 const mutex = createQueue();
 
 /** Checks for updates periodically while `isWanted` returns true. */

@@ -10,9 +10,10 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { writeFileAtomically } from '../../../core/adapters/system/atomic-file.ts';
 import { utf8 } from '../../../core/base/bytes.ts';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { tryParseJson } from '../../../core/base/json.ts';
 import { english, type Sentence, say } from '../../../core/base/sentence.ts';
-import { type DaySpans, dayMs, daySpans, type NetworkPart, nearlyUsedQuotas, withSample } from '../../../core/operations/unattended.ts';
+import { type DaySpans, daySpans, type NetworkPart, nearlyUsedQuotas, withSample } from '../../../core/operations/unattended.ts';
 import { scheduleView } from '../../../core/services/company/backup-schedule.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
@@ -53,7 +54,7 @@ export function watchNetworks(ports: WatchPorts): void {
       for (const title of await warningsOf(ports, network)) {
         const key = `${network.id} ${english(title)}`;
         activeWarnings.add(key);
-        if (Date.now() - (notifiedAtMs.get(key) ?? 0) < dayMs) continue;
+        if (Date.now() - (notifiedAtMs.get(key) ?? 0) < DAY_MS) continue;
         notifiedAtMs.set(key, Date.now());
         const body = say`The Overview of ${network.name} says what to do.`;
         ports.notify({ about: { kind: 'network', id: network.id, side: 'owner' }, title, body });

@@ -3,6 +3,7 @@
  * length of a period, which is the unit in which a feed is sold.
  */
 
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { type FeedSetting, feedSettingList } from '../../../core/base/feed-settings.ts';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import type { FeedSettings } from '../../../core/operations/feeds.ts';
@@ -11,7 +12,7 @@ import { localDuration } from '../../model/figures.ts';
 import { formatCount, Select } from '../../ui/index.ts';
 import type { FeedDraft } from './feed-draft.ts';
 
-const unitsMs = { seconds: 1000, days: 86_400_000 };
+const unitsMs = { seconds: 1000, days: DAY_MS };
 
 /**
  * Returns a dropdown's `usual` values together with `others`, sorted and without duplicates.

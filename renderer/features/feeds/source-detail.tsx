@@ -6,6 +6,7 @@
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
 import { machineRoute } from '../../app/places.ts';
@@ -204,7 +205,7 @@ function Facts({ source, onRepair }: { readonly source: SourceView; readonly onR
         items={[
           { label: t(kind === 'folder' ? 'source.folder' : 'address'), value: address },
           { label: t('stored'), value: t('stored.of', { used: formatBytes(bytes, language), most: formatBytes(keepBytes, language) }) },
-          { label: ofRepairs('kept'), value: localDuration(keepDays * 86_400_000, language) },
+          { label: ofRepairs('kept'), value: localDuration(keepDays * DAY_MS, language) },
           ...(facts.length > 0 ? [{ label: ofRepairs(kind === 'folder' ? 'facts.folder' : 'facts'), value: <div>{facts}</div> }] : []),
           ...(source.machine?.rebirth ? [{ label: 'Sparkplug', value: forbid }] : []),
         ]}

@@ -2,6 +2,8 @@
  * A notice that offers to suggest value ranges for a new feed, once the feed has readings but promises no ranges to its buyers.
  * The ranges are not applied automatically, because a period with a value outside a range is not sold.
  */
+
+import { DAY_MS } from '../../../core/base/durations.ts';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -10,7 +12,7 @@ import { ChangeConditions } from './change-conditions.tsx';
 import { buildPlanRequest, numberColumns } from './conditions-draft.ts';
 
 /** The notice disappears when the feed is this old, because the owner may not want ranges. */
-const YOUNG_MS = 7 * 86_400_000;
+const YOUNG_MS = 7 * DAY_MS;
 
 export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
   const t = useTexts('feeds');

@@ -3,6 +3,7 @@
  * It draws the last 24 hours of readings in the first numeric series.
  */
 import { useQuery } from '@tanstack/react-query';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ViewerSubject } from '../../../core/operations/viewer.ts';
 import { call } from '../../api/client.ts';
@@ -11,7 +12,6 @@ import { Row, Sparkline } from '../../ui/index.ts';
 import styles from './home.module.css';
 import { sparkRanges } from './spark-ranges.ts';
 
-const DAY_MS = 86_400_000;
 const BUCKETS = 200;
 const REFRESH_MS = 30_000;
 

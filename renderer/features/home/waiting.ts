@@ -3,6 +3,7 @@
  * An item is, for example, a running trade, a request that the user can meet, or a missing backup.
  */
 
+import { DAY_MS } from '../../../core/base/durations.ts';
 import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
@@ -96,7 +97,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
 
 /** Home asks for a new backup when the last one is older than this. */
 const BACKUP_DAYS = 30;
-const isBackupOld = (savedAtMs: number, nowMs: number) => nowMs - savedAtMs > BACKUP_DAYS * 86_400_000;
+const isBackupOld = (savedAtMs: number, nowMs: number) => nowMs - savedAtMs > BACKUP_DAYS * DAY_MS;
 
 /** Fills the two lists with everything except offers: items about membership, datasets, requests, the outbox and backups. */
 function addOwn(

@@ -6,6 +6,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Lock, LockOpen } from 'lucide-react';
 import { useState } from 'react';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import type { ConnectionView } from '../../../core/operations/machines.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
@@ -19,7 +20,6 @@ import { FOUND, TimeField } from './rule-fields.tsx';
 import type { Connecting } from './use-connection.ts';
 import { type Picks, ValuePicker } from './value-picker.tsx';
 
-const DAY_MS = 86_400_000;
 const historyChoicesMs = [3_600_000, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
 
 interface StepProps {

@@ -3,6 +3,7 @@
  * fields, from one source: a published request, a dataset in the catalogue, an example file, or the app's sample data.
  */
 import { formatCoins } from '../../../core/base/coins.ts';
+import { DAY_SECONDS } from '../../../core/base/durations.ts';
 import { roleByName } from '../../../core/dataset/column-role.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
@@ -15,7 +16,6 @@ import { type InspectionView, sampleData } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 import { type ColumnDraft, emptyDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, readDraft } from './request-draft.ts';
 
-const DAY_SECONDS = 86_400;
 /** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
 

@@ -5,6 +5,7 @@
  */
 
 import { requestDefaults } from '../../../core/base/defaults.ts';
+import { DAY_SECONDS } from '../../../core/base/durations.ts';
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
 import { readCoins, readCount, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
@@ -19,7 +20,6 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 
-const DAY_SECONDS = 24 * 3600;
 const ROWS_MAX = 100_000_000;
 const TEXT_LENGTH_MAX = 1024;
 /** The form shows a preview of the request. In that preview, this placeholder stands for a missing or invalid value. */

@@ -3,6 +3,7 @@
  * chain. Each problem appears as a notice with an explanation.
  */
 
+import { storageQuorum } from '../../../core/base/quorums.ts';
 import { explainParts } from '../../../core/operations/connection.ts';
 import type { NetworkStatusView } from '../../../core/operations/network.ts';
 import { useCall } from '../../api/client.ts';
@@ -75,7 +76,7 @@ function Problem({ problem, status }: { readonly problem: NetworkProblem; readon
         {t(`problem.${problem}.text`, {
           reachable,
           threshold: status.threshold,
-          forOffer: 2 * status.threshold - 1,
+          forOffer: storageQuorum(status.threshold),
           proxies: status.proxies.length,
           difference: localDuration(Math.abs(status.clockAheadSeconds ?? 0) * 1000, language),
         })}
@@ -110,7 +111,7 @@ function Status({ network }: { readonly network: NetworkStatusView }) {
 function Proxies({ network: { proxies, threshold } }: { readonly network: NetworkStatusView }) {
   const t = useTexts('network');
   return (
-    <Section title={t('proxies')} lead={t('proxiesLead', { threshold, forOffer: 2 * threshold - 1, count: proxies.length })}>
+    <Section title={t('proxies')} lead={t('proxiesLead', { threshold, forOffer: storageQuorum(threshold), count: proxies.length })}>
       <KeyValueList
         items={proxies.map(({ index, url, reachable }) => ({
           label: t('proxy', { index }),

@@ -2,7 +2,9 @@
  * The section of the operator's Overview screen about the last 24 hours. It shows when the validators, the key service (PKG) and the
  * storage nodes (proxies) on this computer were up or down, and how many transactions the network recorded.
  */
-import { countsByHour, type DaySpans, dayMs, gapsIn, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
+
+import { DAY_MS } from '../../../core/base/durations.ts';
+import { countsByHour, type DaySpans, gapsIn, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -22,7 +24,7 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
       <Stack gap={4}>
         <Query result={day}>
           {({ spans: all, nowMs }) => {
-            const spans = all.filter(({ toMs }) => toMs > nowMs - dayMs && toMs <= nowMs);
+            const spans = all.filter(({ toMs }) => toMs > nowMs - DAY_MS && toMs <= nowMs);
             return (
               <Stack gap={3}>
                 <div className={styles.rows}>
@@ -59,8 +61,8 @@ function UptimeStrip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind'
   const outages = outagesIn(spans).filter((outage) => outage.kind === kind);
   const gaps = gapsIn(spans);
   const positionStyle = ({ fromMs, toMs }: { fromMs: number; toMs: number }) => ({
-    insetInlineEnd: `${(100 * (nowMs - toMs)) / dayMs}%`,
-    inlineSize: `${(100 * (toMs - fromMs)) / dayMs}%`,
+    insetInlineEnd: `${(100 * (nowMs - toMs)) / DAY_MS}%`,
+    inlineSize: `${(100 * (toMs - fromMs)) / DAY_MS}%`,
   });
   return (
     <>
@@ -125,7 +127,7 @@ function Transactions({ networkId }: { readonly networkId: string }) {
       label={t('day.transactions')}
       description={t('day.transactionsChart', { count: pace.transactions })}
       axis="time"
-      at={counts.map((_, hour) => pace.fromMs + ((hour + 1) * dayMs) / counts.length)}
+      at={counts.map((_, hour) => pace.fromMs + ((hour + 1) * DAY_MS) / counts.length)}
       maximum={counts}
     />
   );

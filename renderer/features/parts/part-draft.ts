@@ -3,9 +3,10 @@
  * the owner has ticked and typed. This file validates a draft and converts it to a cut, the description from which the backend makes the
  * part. It also formats times for the form's fields.
  */
+
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { offsetText, Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { CutChoice, Take } from '../../../core/dataset/table/cut-choice.ts';
-import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Refusal } from '../../../core/dataset/typed/typed.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';

@@ -2,8 +2,9 @@
  * The chart and fields in which an owner chooses the time range of a part, which is an extract of a dataset.
  * The owner can also reduce the part to one row per interval, such as hourly means.
  */
+
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts';
-import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';

@@ -5,6 +5,7 @@
  */
 
 import { type ReactNode, useState } from 'react';
+import { DAY_MS } from '../../../core/base/durations.ts';
 import type { CadenceView } from '../../../core/operations/listings.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
@@ -37,7 +38,6 @@ import { useShownOwner } from '../names/party.tsx';
 import { periodsBetween, suggestedBudget } from './budget.ts';
 import { BudgetSum, useUsualBudget } from './fleet-budget.tsx';
 
-const DAY_MS = 86_400_000;
 /** For each choice of the start, how many milliseconds before now the subscription begins. */
 const starts = { now: 0, hour: 3_600_000, day: DAY_MS, beginning: Number.POSITIVE_INFINITY };
 type Start = keyof typeof starts | 'next';

@@ -5,6 +5,7 @@
  */
 import { useState } from 'react';
 import { hostAndPort } from '../../../core/base/hosts.ts';
+import { majorityOf } from '../../../core/base/quorums.ts';
 import type { ListedValidatorView, ValidatorsView } from '../../../core/operations/operator-views.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView } from '../../../electron/views.ts';
@@ -86,7 +87,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     member: change.kind === 'add' ? '' : nameOf(change.key),
     group: group + 1,
     members: size,
-    majority: Math.floor(size / 2) + 1,
+    majority: majorityOf(size),
   };
   return (
     <Dialog

@@ -2,8 +2,9 @@
  * Calculations for the x-axis of the chart viewer. The range is the visible interval, and the extent is the interval that contains all the
  * data. This file defines named ranges such as "yesterday", and computes the new range after zooming or panning.
  */
+
+import { DAY_MS } from '../../../core/base/durations.ts';
 import { offsetText, type Zone } from '../../../core/dataset/import/time/zones.ts';
-import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 
 /** An interval in Unix milliseconds or row numbers. It includes `from` and excludes `to`. */
 export interface Range {

@@ -2,8 +2,9 @@
 import { Interface } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
 import type { Random } from '../../../core/base/ports.ts';
+import { majorityOf } from '../../../core/base/quorums.ts';
 import { checkIdentityKey } from '../../../core/crypto/identity-encryption.ts';
-import { combineKeyParts, majorityOf } from '../../../core/crypto/key-parts.ts';
+import { combineKeyParts } from '../../../core/crypto/key-parts.ts';
 import { createMclEngine } from '../../../core/crypto/mcl-engine.ts';
 import { decodeIdentityKey, decodePublicParameters, encodePublicParameters } from '../../../core/crypto/scheme-encodings.ts';
 import { ATTEMPT_SECONDS, makePiece } from '../../../core/services/authority/changes/pieces.ts';

@@ -6,6 +6,7 @@
 
 import type { SQLInputValue } from 'node:sqlite';
 import type { Hex } from '../../../base/bytes.ts';
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import type {
   EventFilter,
   Found,
@@ -130,7 +131,6 @@ interface Items {
 
 /** A condition in SQL, and the value of each `?` in it. A condition without a value is left out. */
 type Condition = readonly [sql: string, value: SQLInputValue | readonly (string | number)[] | undefined];
-const DAY_SECONDS = 86_400;
 const ALL_TIME = [0, Number.MAX_SAFE_INTEGER] as const;
 const among = 'IN (SELECT value FROM json_each(?))';
 

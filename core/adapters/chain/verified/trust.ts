@@ -4,6 +4,7 @@
  * This file also decides when the state is saved. The rule numbers refer to docs/spec/verified-reads.md.
  */
 import type { Hex } from '../../../base/bytes.ts';
+import { DAY_MS } from '../../../base/durations.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { BlockId } from '../../../ledger/chain-verifier.ts';
@@ -12,7 +13,7 @@ import type { Fork, Liar, TrustStore } from './trust-store.ts';
 
 const SAVE_EVERY_MS = 60_000;
 const AVOIDED_MS = 600_000;
-const REPORTED_MS = 86_400_000;
+const REPORTED_MS = DAY_MS;
 const REASON_LENGTH_MAX = 300;
 
 const shared = new WeakMap<TrustStore, Trust>();

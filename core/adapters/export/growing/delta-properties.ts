@@ -2,12 +2,13 @@
  * Reads the standard Delta Lake properties of a subscriber's table: whether it is append-only, and how long replaced files and old commits
  * are kept. The user sets them with another program, such as Spark, and Vouchsafe obeys them.
  */
+
+import { DAY_MS } from '../../../base/durations.ts';
 import type { Action } from './delta-actions.ts';
 
 type Table = Pick<Action, 'metaData'>;
 
 export const HOUR_MS = 3_600_000;
-export const DAY_MS = 24 * HOUR_MS;
 /** Delta's default for `delta.deletedFileRetentionDuration`. */
 export const REPLACED_MS = 7 * DAY_MS;
 const UNIT_MS = { week: 7 * DAY_MS, day: DAY_MS, hour: HOUR_MS, minute: 60_000, second: 1000, millisecond: 1, microsecond: 0.001 };

@@ -6,9 +6,10 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
+import { DAY_MS } from '../../../base/durations.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { COMMIT, commitName, type DeltaLog, LOG, versionOf } from './delta-log.ts';
-import { DAY_MS, logRetentionMs } from './delta-properties.ts';
+import { logRetentionMs } from './delta-properties.ts';
 import { jsonLines } from './files.ts';
 import { lookUp, type TableStore } from './store.ts';
 

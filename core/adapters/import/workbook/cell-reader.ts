@@ -3,6 +3,7 @@
  * a date, but without the format's rounding. Anything that may surprise the user is reported in `SheetNotes`.
  */
 import { format as formatNumber } from 'numfmt';
+import { DAY_MS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import { isMissingMark } from '../../../dataset/import/columns/cell-class.ts';
@@ -10,7 +11,7 @@ import type { ImportOptions } from '../../../dataset/import/options.ts';
 import { type NumberMark, withMark } from '../typed-numbers.ts';
 import { damaged } from './archive.ts';
 import { isTrue, unescaped, type Workbook } from './book.ts';
-import { DAY_MS, daysIn, timeText } from './cell-times.ts';
+import { daysIn, timeText } from './cell-times.ts';
 import { type CellFormat, general, type NumberFormat, type TimeFormat } from './number-formats.ts';
 import { addressOf, type Cell } from './sheet.ts';
 import type { SheetNotes } from './sheet-notes.ts';

@@ -1,7 +1,8 @@
 /** Converts the times of a workbook to text. A workbook stores a time as a number of days, or rarely in ISO 8601. */
+
+import { DAY_MS } from '../../../base/durations.ts';
 import type { TimeFormat } from './number-formats.ts';
 
-export const DAY_MS = 86_400_000;
 /** The number of days to the start of 1970, from Excel's day 0 (1899-12-30) and from the start of 1904. */
 const DAYS_FROM_1900 = 25_569;
 const DAYS_FROM_1904 = 24_107;

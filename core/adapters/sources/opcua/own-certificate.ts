@@ -6,9 +6,9 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { crypto_utils } from 'node-opcua-client';
+import { DAY_MS } from '../../../base/durations.ts';
 import type { KeyPair } from '../source-kind.ts';
 
-const DAY_MS = 86_400_000;
 /** The certificate is valid for long, because every server's administrator would have to trust a new one again. */
 const VALID_DAYS = 20 * 365;
 

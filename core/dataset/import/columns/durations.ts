@@ -2,6 +2,8 @@
  * Finds the columns of an imported file that hold durations such as `1:30:00`, and converts them to seconds.
  * A time of day looks the same, so we decide from the column's name and values, and ask the owner if in doubt.
  */
+
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { columnId } from '../decisions.ts';
@@ -13,7 +15,6 @@ import { type MeasuredNumber, parseNumber } from './numbers.ts';
 import { toNumber } from './summary.ts';
 
 const HOUR_SECONDS = 3600;
-const DAY_SECONDS = 86_400;
 const QUESTIONS_MAX = 10;
 /** Python writes a negative duration as negative days and a positive rest: `-1 days +23:00:00`. */
 const notation = /^(?:(-?\d{1,6}) days?,? \+?|(-))?(\d{1,6}):([0-5]\d):([0-5]\d)(?:[.,](\d{1,9}))?$/;

@@ -1,11 +1,12 @@
 /** Reads Sea-Bird `.cnv` files. Lines such as `# name 0 = prdM: Pressure [db]` describe the columns, and the data follows `*END*`. */
+
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Row, RowSource } from '../plan.ts';
 import { daysSince1970, isoTime, TimeScanner } from '../time/times.ts';
 import type { RowSink } from './records.ts';
 
 const CELL_WIDTH = 11;
-const DAY = 86_400;
 
 /** The time of a row is `start + (count * step)`, in seconds. `count` is the value in `column`, or the row's index if `column` is null. */
 interface Clock {
@@ -78,15 +79,17 @@ function unitOf(description: string): string | null {
 
 function clockOf(names: readonly string[], startText: string, interval: string): Clock | null {
   const scanner = new TimeScanner();
-  const start = scanner.date(startText.split('[')[0]?.trim() ?? '', 'month-first') ? scanner.days * DAY + scanner.clock : Number.NaN;
-  const year2000 = daysSince1970(2000, 1, 1) * DAY;
+  const start = scanner.date(startText.split('[')[0]?.trim() ?? '', 'month-first')
+    ? scanner.days * DAY_SECONDS + scanner.clock
+    : Number.NaN;
+  const year2000 = daysSince1970(2000, 1, 1) * DAY_SECONDS;
   // Sea-Bird's "Julian days" are days of the year. Day 1 is 1 January of the year in which the measurement starts.
-  const julian = daysSince1970(new Date(start * 1000).getUTCFullYear(), 1, 0) * DAY;
+  const julian = daysSince1970(new Date(start * 1000).getUTCFullYear(), 1, 0) * DAY_SECONDS;
   const counter = (name: RegExp, from: number, step = 1) => ({ column: names.findIndex((each) => name.test(each)), start: from, step });
   const clocks = [
     counter(/^timeK$/, year2000),
     counter(/^timeS$/, start),
-    counter(/^time(J|JV2|SCP)$/, julian, DAY),
+    counter(/^time(J|JV2|SCP)$/, julian, DAY_SECONDS),
     counter(/^time[YN]$/, 0),
     counter(/^timeQ$/, year2000),
     counter(/^timeM$/, start, 60),

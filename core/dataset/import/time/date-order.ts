@@ -3,6 +3,8 @@
  * Each order is tried on a sample of the rows, and the order that parses the most dates wins.
  * If several orders are equally good, the size of the steps between dates and the file's regional style decide.
  */
+
+import { DAY_MS } from '../../../base/durations.ts';
 import type { TimePlan } from '../plan.ts';
 import { TimeScanner } from './times.ts';
 
@@ -44,7 +46,7 @@ export function orderOf(
     return { order: 'day-first', otherOrder: best.order === 'year-first' ? best.order : null, example };
   // The dates 01/01, 01/02, 01/03 can mean the first day of three months, or the first three days of January.
   const monthly = open.find(({ order }) =>
-    dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * 86_400_000).getUTCDate() === 1),
+    dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * DAY_MS).getUTCDate() === 1),
   );
   if (monthly !== undefined && best.moved > 0) {
     const { order } = new Set(dates).size >= 12 ? monthly : best;

@@ -3,6 +3,7 @@
  * During an import, this module adds the date from the name to each row, so that later steps see complete timestamps.
  */
 
+import { DAY_MS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import { classOf, timeName } from '../columns/cell-class.ts';
 import { isDurationName } from '../columns/durations.ts';
@@ -112,7 +113,7 @@ function createDateAdder(layout: Layout, column: number, firstDay: number): (cel
     .filter(({ strength, isText }) => strength === 'sure' || (strength === 'possible' && isText))
     .map((each) => each.column);
   const clocks = new Map<string, { day: number; date: string; clock: number }>();
-  const dayAt = (day: number) => ({ day, date: new Date(day * 86_400_000).toISOString().slice(0, 10), clock: 0 });
+  const dayAt = (day: number) => ({ day, date: new Date(day * DAY_MS).toISOString().slice(0, 10), clock: 0 });
   let before = dayAt(firstDay);
   return (cells) => {
     if (!isClock(cells[column])) return cells;

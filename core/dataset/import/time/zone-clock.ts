@@ -2,12 +2,13 @@
  * Finds the UTC offset of each row's local time. When summer time ends, one hour of local time occurs twice.
  * For a row in that hour, the order of the rows shows whether the row is in summer time or standard time.
  */
+
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import type { Zone } from './zones.ts';
 
 /** When summer time ends, one hour occurs twice. If the file has that hour only once, the user chooses which occurrence is meant. */
 export type RepeatedHour = 'summer' | 'standard';
 
-const DAY = 86_400;
 const HALF_HOUR = 1800;
 
 /**
@@ -56,7 +57,7 @@ export class ZoneClock {
     const step = clock - last.clock;
     last.clock = clock;
     let offset = possible[0];
-    if (possible.length === 2) offset = possible[this.#isSummer(last, step, `${Math.floor(clock / DAY)} ${sensor}`) ? 0 : 1];
+    if (possible.length === 2) offset = possible[this.#isSummer(last, step, `${Math.floor(clock / DAY_SECONDS)} ${sensor}`) ? 0 : 1];
     else last.hour = null;
     if (step !== 0) last.step = step;
     if (offset !== undefined) return offset;

@@ -1,9 +1,10 @@
 /** Looks up the UTC offsets of time zones. */
+
+import { DAY_SECONDS } from '../../../base/durations.ts';
 import { readOffset } from './times.ts';
 
 /** A quarter of an hour, in seconds. Offsets change only at multiples of a quarter of an hour. */
 const QUARTER = 900;
-const DAY = 86_400;
 
 /** A fixed offset such as `+01:00`, or a named zone such as `Europe/Berlin`. Times and offsets are in seconds. */
 export class Zone {
@@ -49,17 +50,19 @@ export class Zone {
    */
   offsetsOf(clock: number): readonly number[] {
     if (this.#format === null) return this.#fixed;
-    const before = this.offsetAt(clock - DAY);
-    const after = this.offsetAt(clock + DAY);
+    const before = this.offsetAt(clock - DAY_SECONDS);
+    const after = this.offsetAt(clock + DAY_SECONDS);
     return before === after ? [before] : [before, after].filter((offset) => this.offsetAt(clock - offset) === offset);
   }
 
   /** Returns the zone's offset at the given UTC time. */
   offsetAt(utc: number): number {
     if (this.#format === null) return this.#fixed[0];
-    const midnight = Math.floor(utc / DAY) * DAY;
+    const midnight = Math.floor(utc / DAY_SECONDS) * DAY_SECONDS;
     const offset = this.#lookUp(this.#format, midnight);
-    return offset === this.#lookUp(this.#format, midnight + DAY) ? offset : this.#lookUp(this.#format, Math.floor(utc / QUARTER) * QUARTER);
+    return offset === this.#lookUp(this.#format, midnight + DAY_SECONDS)
+      ? offset
+      : this.#lookUp(this.#format, Math.floor(utc / QUARTER) * QUARTER);
   }
 
   #lookUp(format: Intl.DateTimeFormat, at: number): number {
@@ -78,7 +81,7 @@ export class Zone {
    * If a clock change repeats or skips that local time, returns the offset from before the change.
    */
   offsetOf(clock: number): number {
-    return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY);
+    return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY_SECONDS);
   }
 }
 

@@ -4,6 +4,7 @@
  * If fields contradict each other or are ambiguous, the time is reported as unclear, so that the owner can choose the field.
  */
 
+import { DAY_MS } from '../../../base/durations.ts';
 import type { Key } from '../../fields/keys.ts';
 import type { Fields } from './fields.ts';
 import { isTime, type Time, timeOf, type When } from './times.ts';
@@ -13,7 +14,6 @@ const HEADER_KEYS = ['meta', 'metadata', 'header'];
 const RANKS: Partial<Record<string, number>> = { sure: 3, weak: 3, measured: 3, updated: 2, sent: 1 };
 /** Two times that lie closer than this describe the same event. */
 const NEAR_MS = 60_000;
-const DAY_MS = 86_400_000;
 const FINER_THAN_SECONDS = /(?:[mun]s|millis|micros|nanos?|(?:milli|micro|nano)seconds)$/;
 const TIME_OF_DAY = /^\d\d?:\d\d:\d\d/;
 

@@ -7,9 +7,9 @@
  * tasks.
  */
 import { AppError } from '../../../base/app-error.ts';
+import { majorityOf } from '../../../base/quorums.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import { majorityOf } from '../../../crypto/key-parts.ts';
 import type { Beginning, Hosted, Progress } from '../../../sharing/ceremony.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import {

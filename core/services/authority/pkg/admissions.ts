@@ -8,6 +8,7 @@ import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { DAY_MS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
 import {
   type AdmissionOutcome,
@@ -26,7 +27,6 @@ import { type AdmissionRecord, type AdmissionStore, admissionAsOf } from './admi
 import { applicantOf } from './enrolments.ts';
 import { type Application, newApplication } from './state.ts';
 
-const DAY_MS = 86_400_000;
 const OPEN_MAX = 10_000;
 /**
  * How many refused uses of one admission are stored and logged. Anybody who has the invitation file can cause any number of refusals with

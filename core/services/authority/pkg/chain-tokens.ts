@@ -8,6 +8,7 @@ import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { DAY_MS } from '../../../base/durations.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Auditor, auditorIdOf, auditorRemovalSchema, type ChainReaders, newAuditorSchema } from '../../../sharing/auditors.ts';
 import { chainToken, chainTokenPath, type ServedNetwork, servedNetwork, servedNetworkPath } from '../../../sharing/chain-access.ts';
@@ -17,7 +18,6 @@ import { type PlanStore, readersOf } from '../plans/store.ts';
 import type { ReaderStore, StoredAuditor } from './reader-store.ts';
 import type { Application } from './state.ts';
 
-const DAY_MS = 24 * 3600_000;
 const AUDITORS_MAX = 100;
 
 interface Parts {

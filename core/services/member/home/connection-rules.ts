@@ -6,6 +6,7 @@
 import { connectionFault, firewallRemedy } from '../../../adapters/http/connection/connection-reason.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { hostsAndPorts } from '../../../base/hosts.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import type { ConnectionPartView, ConnectionView } from '../../../operations/connection.ts';
 import type { IndexStatus } from '../../../sharing/chain-index.ts';
@@ -51,7 +52,7 @@ export function authoritiesPart(hosts: readonly HostEvidence[], majority: number
 export function storagePart(hosts: readonly HostEvidence[], threshold: number, nowMs: number): ConnectionPartView {
   // An offer needs `2 * threshold - 1` storage nodes, and a delivery needs `threshold`.
   // A network of version 1 can have fewer nodes than such an offer needs, so the number is capped.
-  const needed = { working: Math.min(2 * threshold - 1, hosts.length), limited: threshold };
+  const needed = { working: Math.min(storageQuorum(threshold), hosts.length), limited: threshold };
   return servicePart(hosts, needed, (addresses) => say`No storage node answers at ${addresses}.`, nowMs);
 }
 

@@ -5,8 +5,8 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8 } from '../../../base/bytes.ts';
+import { DAY_SECONDS } from '../../../base/durations.ts';
 
-const DAY_SECONDS = 86_400;
 /**
  * A renewal is due between these numbers of days before the enrolment expires. This span lies within the enrolment's last calendar quarter.
  * Pseudonyms that expire together therefore get the same new expiry date, which they share with all pseudonyms enrolled in that quarter.

@@ -4,6 +4,7 @@
  */
 
 import type { AppError } from '../../../base/app-error.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { retiredProxies } from '../../../sharing/network-proxies.ts';
 import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
@@ -32,7 +33,7 @@ export function catalogueSources(openHome: TradingHome, pseudonymIndex: number):
   const { deployment, documents } = tradeTools(openHome);
   const keys = openHome.keysOf(pseudonymIndex);
   const retired = openHome.proxies(keys, retiredProxies(openHome.network));
-  return { deployment, documents, proxies: openHome.proxies(keys), retired, quorum: 2 * deployment.market.threshold - 1 };
+  return { deployment, documents, proxies: openHome.proxies(keys), retired, quorum: storageQuorum(deployment.market.threshold) };
 }
 
 /** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */

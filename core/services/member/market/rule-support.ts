@@ -8,6 +8,7 @@ import type { PanelClient } from '../../../adapters/http/clients/panel.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import { soleJudgeOf } from '../../../sharing/authorities/judges.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { tradeTools } from '../home/trade-tools.ts';
@@ -59,7 +60,7 @@ async function ruleSupportOf<Name>(
 export function nodesKnowing(openHome: TradingHome, rules: readonly string[], market?: Hex): Promise<RuleSupport<number>> {
   const { proxies, deployment } = tradeTools(openHome, {}, market);
   const nodes = proxies(openHome.keysOf(0)).map((node, position) => [position + 1, node] as const);
-  return ruleSupportOf(rules, nodes, 2 * deployment.market.threshold - 1);
+  return ruleSupportOf(rules, nodes, storageQuorum(deployment.market.threshold));
 }
 
 /**

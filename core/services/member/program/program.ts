@@ -20,7 +20,7 @@ import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import { removeObsoleteDocuments } from '../home/obsolete-documents.ts';
 import type { OpenHome } from '../home/participant.ts';
 import { orStoredIndex } from '../home/stored-index.ts';
-import { needsLivePseudonym, renewFirst } from '../membership/identity/renewal.ts';
+import { renewFirst } from '../membership/identity/renewal.ts';
 import { Agenda } from '../work/agenda/agenda.ts';
 import { jobReporter, workId } from '../work/agenda/job-reports.ts';
 import { HealthMonitor } from '../work/health/monitor.ts';
@@ -170,7 +170,7 @@ async function fetchIfPostponed(member: MemberContext, name: OperationName, requ
 function createCall(member: MemberContext, handlers: Handlers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
-    if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    if (operations[name].renewsMembership) await renewFirst(member, signal);
     await fetchIfPostponed(member, name, request, signal);
 
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });

@@ -10,6 +10,7 @@ import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex } from '../../../base/bytes.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
@@ -72,8 +73,8 @@ export function nextProxies({ network }: SignedNetwork, change: ProxyChange): Pr
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
   if (staying.length > 32) refuseChange(say`A network must have 1 to 32 storage nodes.`);
   if (threshold < 1) refuseChange(say`The threshold must be between 1 and the number of storage nodes.`);
-  if (staying.length < 2 * threshold - 1)
-    refuseChange(say`With the threshold ${threshold}, a network needs at least ${2 * threshold - 1} storage nodes.`);
+  if (staying.length < storageQuorum(threshold))
+    refuseChange(say`With the threshold ${threshold}, a network needs at least ${storageQuorum(threshold)} storage nodes.`);
   if (network.markets.length >= MARKETS_MAX) refuseChange(say`A network can have at most ${MARKETS_MAX} markets.`);
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
 }

@@ -26,7 +26,7 @@ import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { signSplit } from '../../../sharing/network-succession.ts';
-import { majorityOf } from '../../company/majority.ts';
+import { openMajority } from '../../company/majority.ts';
 import { isNode } from '../../company/node-folder.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { ownAuthority } from '../../company/own-authority.ts';
@@ -76,7 +76,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
   return withProvider(home, known.network, async (provider) => {
-    const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
+    const majority = await openMajority(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);
     let draft = await documents.load(draftDocument);
     if (draft?.previous !== previous || draft.intent !== intent) {

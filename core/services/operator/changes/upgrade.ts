@@ -23,6 +23,7 @@ import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
@@ -65,9 +66,9 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   if (content.version !== 1) return network;
   const proxies = await proxiesOf(home, lock, network);
   const { threshold } = network;
-  if (proxies.length < 2 * threshold - 1)
+  if (proxies.length < storageQuorum(threshold))
     throw new AppError('NETWORK_PROXIES_FEW', {
-      what: say`The network has ${proxies.length} storage nodes. With the threshold ${threshold}, version 2 needs ${2 * threshold - 1}.`,
+      what: say`The network has ${proxies.length} storage nodes. With the threshold ${threshold}, version 2 needs ${storageQuorum(threshold)}.`,
       consequence: 'Nothing was changed. The network works as before.',
       remedy: 'Make a new network with more storage nodes.',
     });

@@ -26,6 +26,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { bareHost, isDialable, urlHost } from '../../../base/hosts.ts';
 import { networkNameMax } from '../../../base/limits.ts';
+import { storageQuorum } from '../../../base/quorums.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
 import { groupMembersMax, groupMembersMin, groupsMax, groupsMin } from '../../../consensus/limits.ts';
@@ -293,8 +294,8 @@ function checkPlan(plan: NetworkPlan): void {
     throw planInvalid(say`A network must have 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
     throw planInvalid(say`The threshold must be between 1 and the number of storage nodes.`);
-  if (plan.proxies < 2 * plan.threshold - 1)
-    throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${2 * plan.threshold - 1} storage nodes.`);
+  if (plan.proxies < storageQuorum(plan.threshold))
+    throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
     throw planInvalid(
       say`The validators, the PKG and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,

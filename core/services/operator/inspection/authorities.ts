@@ -9,7 +9,7 @@ import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { majorityOf } from '../../../crypto/key-parts.ts';
+import { majorityOf } from '../../../base/quorums.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { ownDestination, shareStatusOf } from '../../company/authority-cards.ts';
 import { isHandOverPending } from '../../founding/hand-over.ts';

@@ -6,8 +6,8 @@
 import canonicalize from 'canonicalize';
 import { assert } from '../../../base/assert.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
+import { majorityOf } from '../../../base/quorums.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
-import { majorityOf } from '../../../crypto/key-parts.ts';
 import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../../network-file.ts';
 import { type Attempt, changeInvalid, proposalCode, termsOf } from './document.ts';
 

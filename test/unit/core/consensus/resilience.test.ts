@@ -1,6 +1,7 @@
 /** Tests the computed fault tolerance, also by comparing it with a search through every combination of failed members. */
 import { describe, expect, test } from 'vitest';
-import { majorityOf, quorumOf, unsafeGroupsOf } from '../../../../core/consensus/committee.ts';
+import { majorityOf } from '../../../../core/base/quorums.ts';
+import { quorumOf, unsafeGroupsOf } from '../../../../core/consensus/committee.ts';
 import { type GroupStrength, resilienceOf } from '../../../../core/consensus/resilience.ts';
 
 const groups = (...able: number[]): GroupStrength[] => able.map((count) => ({ members: 3, able: count }));

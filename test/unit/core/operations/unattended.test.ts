@@ -1,14 +1,7 @@
 /** Tests the warning threshold of quotas, and the record of a network's last day. */
 import { expect, test } from 'vitest';
-import {
-  countsByHour,
-  type DaySpans,
-  dayMs,
-  gapsIn,
-  nearlyUsedQuotas,
-  outagesIn,
-  withSample,
-} from '../../../../core/operations/unattended.ts';
+import { DAY_MS } from '../../../../core/base/durations.ts';
+import { countsByHour, type DaySpans, gapsIn, nearlyUsedQuotas, outagesIn, withSample } from '../../../../core/operations/unattended.ts';
 
 test('warns when 80 % of a quota is used, but never if the quota is unknown', () => {
   const use = { totalBytesMax: 1000, ownerBytesMax: 100, ciphertextBytes: 799, largestOwnerBytes: 80 };
@@ -27,7 +20,7 @@ test('the 24-hour history merges samples into outages, shows gaps without sample
     { ...node, fromMs: 10, toMs: 30 },
   ]);
   expect(gapsIn(spans)).toEqual([{ fromMs: 40, toMs: 500 }]);
-  expect(withSample(spans, [], dayMs + 100, 50).map(({ fromMs }) => fromMs)).toEqual([500, dayMs + 100]);
+  expect(withSample(spans, [], DAY_MS + 100, 50).map(({ fromMs }) => fromMs)).toEqual([500, DAY_MS + 100]);
 });
 
 test('the hourly transaction counts add up to the total of the day', () => {

@@ -7,6 +7,7 @@ import { writeFileAtomically, writing } from '../../../../adapters/system/atomic
 import { isAppError } from '../../../../base/app-error.ts';
 import { toHex, utf8 } from '../../../../base/bytes.ts';
 import { invitationDefaults } from '../../../../base/defaults.ts';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
@@ -35,7 +36,7 @@ const POLL_MS = 20_000;
 /**
  * For this long after a withdrawal, the maker sends it again if the mailbox has lost it. Afterwards the storage nodes may drop the mailbox.
  */
-const WITHDRAWAL_KEPT_MS = 90 * 86_400_000;
+const WITHDRAWAL_KEPT_MS = 90 * DAY_MS;
 
 export async function openCustomers(context: CustomerContext): Promise<Customers> {
   return new Customers(context, await context.member.openHome.records(customerDocument));

@@ -3,7 +3,8 @@
  * delivered) have arrived, and which had a finding, such as readings outside their limits.
  * Counting periods is slow, so the figures are cached until one of their inputs changes.
  */
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+
+import { DAY_MS } from '../../../../base/durations.ts';
 import type { FleetMachineView } from '../../../../operations/fleets.ts';
 import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';

@@ -6,9 +6,9 @@
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { DAY_SECONDS } from '../../../../base/durations.ts';
 import { requirementDescriptionView } from '../../../../operations/requests.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import { DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
 import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';

@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';

@@ -5,8 +5,8 @@
  * Invariant: a period's result is stored before its rows reach the table. The home's copy is deleted only after that.
  */
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { english, say } from '../../../../base/sentence.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import { paymentsCovered, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';

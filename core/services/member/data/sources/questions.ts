@@ -8,6 +8,7 @@ import type { JournalContents } from '../../../../adapters/journal/journal-reade
 import type { Problem } from '../../../../adapters/journal/problems.ts';
 import { reasons } from '../../../../adapters/journal/set-aside.ts';
 import { AppError } from '../../../../base/app-error.ts';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { listed, say, sentenceOf } from '../../../../base/sentence.ts';
 import { listsAbove } from '../../../../dataset/readings/messages/lists.ts';
 import { holdsFileBack } from '../../../../dataset/readings/readings.ts';
@@ -17,7 +18,7 @@ import { type StoredSource, soldOf } from './stored-sources.ts';
 /**
  * A question closes once its problem has not recurred for a day, or once its series has had ten minutes of readings without the problem.
  */
-const QUESTION_MS = 24 * 3_600_000;
+const QUESTION_MS = DAY_MS;
 const HEALED_MS = 10 * 60_000;
 /** Unreadable messages become a question after this long without any reading. */
 const UNREAD_MS = 45_000;

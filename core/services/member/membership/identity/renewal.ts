@@ -6,7 +6,6 @@
 import { aborted } from 'node:util';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../../../base/sentence.ts';
-import { type OperationName, operations } from '../../../../operations/table.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
 import { aboutMembership, type MemberContext } from '../../work/member.ts';
@@ -29,14 +28,6 @@ export function maintainMembership(member: MemberContext): void {
     return SLOW_MS;
   };
   scheduler.add({ name: 'membership', run: renew, topics: ['identity'], isInterruptible: true }).start();
-}
-
-/**
- * Whether an operation may need a pseudonym whose enrolment is still valid.
- * Operations on datasets are not included, because only the jobs that they start need one.
- */
-export function needsLivePseudonym(name: OperationName): boolean {
-  return operations[name].kind === 'action' && /^(?:catalogue|ceremony|naming|offer|purchase|requirement|terms)\./.test(name);
 }
 
 /** Renews the enrolments that are due, before other work begins. Aborting `signal` ends the wait, but the renewal continues. */

@@ -4,11 +4,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
 import type { Deletion } from '../../data/datasets/deletion-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-const GIVE_UP_MS = 30 * 24 * 3_600_000;
+const GIVE_UP_MS = 30 * DAY_MS;
 
 /** The time since which each retired node has accepted no deletion, by the node's signing key. */
 const failingSchema = z.strictObject({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });

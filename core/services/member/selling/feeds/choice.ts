@@ -5,6 +5,7 @@
  */
 import { AppError } from '../../../../base/app-error.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import { DAY_SECONDS } from '../../../../base/durations.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -19,7 +20,7 @@ import { readUnit } from '../../../../dataset/units/spelling.ts';
 import { type FeedChoice, type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
 import { plain } from '../../../../proofs/conditions/columns-asked.ts';
 import { deadlineMs, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../../../sharing/listings/deadline.ts';
-import { type Cadence, DAY_SECONDS, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { type Cadence, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { FeedColumn } from './records.ts';
 
 /** The table format's size limits for a title and a unit, measured as JSON strings. */

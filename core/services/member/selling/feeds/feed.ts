@@ -8,6 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
+import { DAY_MS } from '../../../../base/durations.ts';
 import { say } from '../../../../base/sentence.ts';
 import { type Calendar, calendarOf } from '../../../../sharing/listings/calendar.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
@@ -44,7 +45,7 @@ const POLL_MS = 10_000;
 /** The pause while a period is being recorded, because its offers wait for that. */
 const RECORDING_POLL_MS = 1000;
 /** After a restored backup, the retention deletes nothing for this long. */
-const RETENTION_PAUSE_MS = 7 * 86_400_000;
+const RETENTION_PAUSE_MS = 7 * DAY_MS;
 
 const skippingVersions = ({ versions }: StoredListing) => versions.flatMap(({ listing }) => (listing.skipped ? listing : []));
 

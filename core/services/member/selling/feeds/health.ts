@@ -4,8 +4,8 @@
  * latest periods are read.
  */
 
+import { DAY_MS } from '../../../../base/durations.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';

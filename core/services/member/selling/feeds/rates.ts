@@ -2,9 +2,10 @@
  * Measures the sampling rate of each series (one sensor's readings) in a feed, from the newest readings in the source's journal.
  * The feed needs these rates to promise buyers how complete its data is.
  */
+
+import { DAY_MS } from '../../../../base/durations.ts';
 import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import { steadyInterval } from '../../../../dataset/readings/steady-interval.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { Cadence } from '../../../../sharing/listings/periods.ts';
 import { isUnreadable } from './period-table.ts';
 import { type FeedColumn, seriesOf } from './records.ts';

@@ -4,6 +4,7 @@
  * position in the journal, where the source stores its incoming readings.
  */
 import { z } from 'zod';
+import { DAY_SECONDS } from '../../../../base/durations.ts';
 import { conversionSchema } from '../../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../../dataset/table/cut-choice.ts';
 import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
@@ -11,7 +12,7 @@ import { localizedText } from '../../../../operations/shapes.ts';
 import { requirementSchemaFor } from '../../../../proofs/conditions/words.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import { cadenceSchema, DAY_SECONDS, periodRange } from '../../../../sharing/listings/periods.ts';
+import { cadenceSchema, periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasOptionalColumns, templateSchema } from '../../../../sharing/listings/template.ts';
 
 const feedSchema = z.strictObject({

@@ -3,8 +3,9 @@
  * length, and promises the same completeness for each. If a shift starts or ends in the middle of a period, that period may lack readings
  * and cannot be sold. This file detects that, and suggests a period length that fits.
  */
+
+import { DAY_MS } from '../../../../base/durations.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { WorkingHours } from '../../../../dataset/working-hours.ts';
 import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../../../sharing/listings/calendar.ts';
 import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../../../sharing/listings/periods.ts';

@@ -5,6 +5,7 @@
  */
 import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
+import { storageQuorum } from '../../../../base/quorums.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { sealedLength } from '../../../../sharing/seal/payload.ts';
 import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
@@ -56,7 +57,7 @@ export async function fetchLimits({ world, network, keysOf }: OpenHome, pseudony
   const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
   return {
     limits: results.map((result) => (result.status === 'fulfilled' ? (result.value ?? 'outdated') : 'unknown')),
-    spare: Math.max(0, clients.length - (2 * network.threshold - 1)),
+    spare: Math.max(0, clients.length - storageQuorum(network.threshold)),
   };
 }
 

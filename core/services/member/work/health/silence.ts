@@ -3,8 +3,9 @@
  * of one sensor, may be silent for a limit that follows from its usual pace. Deliveries are expected once per period, such as each hour.
  * Only the working hours in the machine's calendar count. All functions are pure.
  */
+
+import { DAY_MS } from '../../../../base/durations.ts';
 import { type Pace, usualPauseMs } from '../../../../dataset/readings/pace.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import {
   type Calendar,
   isExpected,
