@@ -71,7 +71,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: suiteFiles.endToEnd,
-          setupFiles: ['test/e2e/after-each.ts'],
+          setupFiles: ['test/e2e/kit/after-each.ts'],
           server,
           fileParallelism: false,
           testTimeout: 900_000,

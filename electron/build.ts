@@ -13,7 +13,7 @@ import { begin, settle } from './build-output.ts';
 import { contract, events, secretContract } from './ipc-contract.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** build/main and electron/main are both two levels below the project root, so places.ts finds the root from either folder. */
+/** build/main and electron/main are both two levels below the project root, so folders.ts finds the root from either folder. */
 const folders = {
   main: join(root, 'build', 'main'),
   icons: join(root, 'build', 'app', 'icons'),

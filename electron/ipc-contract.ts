@@ -40,8 +40,8 @@ import {
 import { sharePlanView, shareView } from '../core/operations/shares.ts';
 import { operations } from '../core/operations/table.ts';
 import { backupRhythm, daySpans, scheduleView } from '../core/operations/unattended.ts';
-import { statedName } from '../core/sharing/admission.ts';
 import { templateSchema } from '../core/sharing/listings/template.ts';
+import { statedName } from '../core/sharing/membership/admission.ts';
 import {
   appView,
   fileView,

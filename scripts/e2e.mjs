@@ -45,7 +45,7 @@ const isolation = [
 const slowFiles = /\/(?:feeds|growing-network|imports|kills|lock|operator|overlays|owner|screens|three-companies|two-installations)\./;
 
 /** Sets up the sample once for all files of a run. */
-const sampleProgram = 'test/e2e/sample-app.ts';
+const sampleProgram = 'test/e2e/kit/sample-app.ts';
 
 /** Runs the end-to-end tests. Resolves to the exit code. */
 export async function runEndToEnd(args) {
@@ -135,9 +135,9 @@ function parseArguments(args) {
   const commandArgs = args.filter((arg) => arg !== '--pictures' && arg !== workersOption);
   const firstOption = commandArgs.findIndex((word) => word.startsWith('-'));
   const filters = (firstOption < 0 ? commandArgs : commandArgs.slice(0, firstOption)).map((word) => word.replaceAll(path.sep, '/'));
-  const all = readdirSync(path.join(projectRoot, 'test', 'e2e'))
+  const all = readdirSync(path.join(projectRoot, 'test', 'e2e'), { recursive: true })
     .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => `test/e2e/${name}`);
+    .map((name) => `test/e2e/${name.replaceAll(path.sep, '/')}`);
   const matching = (filter) => (/:\d+$/.test(filter) ? [filter] : all.filter((file) => file.includes(filter) || filter.endsWith(file)));
   const files = filters.length === 0 ? all : [...new Set(filters.flatMap(matching))];
   // An app with its network needs up to 4 GiB. It uses the processor even while it waits, so more apps than cores only add work.

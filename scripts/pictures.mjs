@@ -13,7 +13,7 @@ export async function makePictures() {
 
 function pictureTrade() {
   return inSession(async (folder, runNode) => {
-    const code = await runNode(['test/e2e/manual-pictures.ts']);
+    const code = await runNode(['test/e2e/kit/manual-pictures.ts']);
     if (code === 0) cpSync(path.join(folder, 'screenshots'), pictures, { recursive: true });
     return code;
   });

@@ -28,7 +28,7 @@ export async function runTests(args, runOnNode) {
     runCheck('lint', () => runElectronNode(lint)),
     runCheck('typecheck', checkTypes),
     runVitest(projects.quick, []),
-    countEndToEnd(['test/e2e/window.test.ts'], { quiet: true }),
+    countEndToEnd(['test/e2e/app/window.test.ts'], { quiet: true }),
   ]);
   return printVerdict(results);
 }

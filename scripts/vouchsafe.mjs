@@ -34,7 +34,7 @@ async function runnableFolder() {
 
 /**
  * Tells the command which version the official Electron has. On another version, the command warns when it creates a home
- * (core/cli/fallback-warning.ts). An Electron that the user supplies is not the fallback, so it causes no warning.
+ * (core/cli/homes/fallback-warning.ts). An Electron that the user supplies is not the fallback, so it causes no warning.
  */
 function announceOfficialElectron() {
   if (process.env.ELECTRON_OVERRIDE_DIST_PATH) return;

@@ -9,8 +9,8 @@ import { readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'no
 import { isAbsolute, join, normalize, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
-import { jsonPlans } from './json-fields.ts';
-import { jsonHelp } from './json-help.ts';
+import { jsonPlans } from './json/json-fields.ts';
+import { jsonHelp } from './json/json-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const core = join(root, 'core', sep);
@@ -31,13 +31,13 @@ const chunks = [
   chunkOf('before-action', 'adapters/system/node-curves.ts', 'adapters/home/new-homes.ts'),
   chunkOf(
     'home',
-    'cli/unlock.ts',
-    'cli/stored-handlers.ts',
+    'cli/homes/unlock.ts',
+    'cli/homes/stored-handlers.ts',
     'services/member/home/person-home.ts',
     'services/member/program/run/client.ts',
     'adapters/datasets/folder-sealing.ts',
   ),
-  chunkOf('member', 'services/member/home/participant-home.ts', 'services/member/program/program.ts'),
+  chunkOf('member', 'services/member/home/home-opening.ts', 'services/member/program/program.ts'),
   chunkOf('trades', 'services/member/history/trades/handlers.ts'),
 ];
 
@@ -123,7 +123,7 @@ function precomputedJson(): Plugin[] {
     name,
     load: { filter: { id }, handler: () => `export const ${name} = JSON.parse(${JSON.stringify(JSON.stringify(data))});` },
   });
-  return [finished(/cli.json-help\.ts$/, 'jsonHelp', jsonHelp), finished(/cli.json-fields\.ts$/, 'jsonPlans', jsonPlans)];
+  return [finished(/cli.json.json-help\.ts$/, 'jsonHelp', jsonHelp), finished(/cli.json.json-fields\.ts$/, 'jsonPlans', jsonPlans)];
 }
 
 /** Importing `node:http` reads all its exports, and `WebSocket` loads Node's whole fetch client. This plugin reads only the used ones. */

@@ -11,18 +11,19 @@ import { release } from '../base/release.ts';
 import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
-import { fullName, ownSubcommands } from './command-names.ts';
-import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
-import { warnAboutHomesOnFallback } from './fallback-warning.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { fleetCommand } from './fleets/fleet-commands.ts';
-import { addHelpPages } from './help.ts';
-import { expandHomeFolder } from './home-folder.ts';
+import { fullName, ownSubcommands } from './help/command-names.ts';
+import { completionCommand } from './help/completion.ts';
+import { addHelpPages } from './help/help.ts';
+import { warnAboutHomesOnFallback } from './homes/fallback-warning.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
-import { completeIds } from './id-prefixes.ts';
+import { expandHomeFolder } from './input/home-folder.ts';
+import { completeIds } from './input/id-prefixes.ts';
+import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './input/shared-options.ts';
 import { withInvitedFleets } from './invited-fleets/invited-commands.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
 import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
@@ -36,10 +37,9 @@ import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
 import { nodeCommand } from './node/node-commands.ts';
-import { addError, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output.ts';
+import { addError, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output/output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { consumerCommands } from './requests/consumer-commands.ts';
-import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './shared-options.ts';
 import { shareCommand } from './shares/share-commands.ts';
 import { sourceCommand } from './sources/source-commands.ts';
 import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
@@ -165,7 +165,7 @@ type ShownHelp = { readonly command: Command; write(text: string): void };
 /** Commander cannot wait for an import, so the JSON fields follow after it has printed a command's help. */
 async function appendJsonHelp({ command, write }: ShownHelp): Promise<void> {
   if (command.commands.length > 0) return;
-  const { jsonHelp } = await import('./json-help.ts');
+  const { jsonHelp } = await import('./json/json-help.ts');
   for (const sentence of jsonHelp[fullName(command)] ?? []) write(`\n${sentence}\n`);
 }
 
@@ -175,7 +175,7 @@ async function appendJsonHelp({ command, write }: ShownHelp): Promise<void> {
 async function endUnparsed({ exitCode, code, message }: CommanderError, args: readonly string[]): Promise<void> {
   setExitCode(exitCode);
   if (exitCode === 0 || !args.includes('--json')) return;
-  const { argumentInvalid } = await import('./arguments.ts');
+  const { argumentInvalid } = await import('./input/arguments.ts');
   const what = code === 'commander.help' ? 'a command is missing' : message.replace(/^error: |\.$|\n.*/gs, '');
   chooseJson();
   addError(argumentInvalid(what));

@@ -3,7 +3,7 @@
  * Several commands can run in one process, each inside `withTerminal`, so the state is kept in an `AsyncLocalStorage`.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { CommandName } from './json-fields.ts';
+import type { CommandName } from './json/json-fields.ts';
 
 export interface OutputStream {
   readonly isTTY?: boolean;

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { Wallet } from 'ethers';
-import { providerOf } from '../adapters/chain/connect.ts';
-import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
-import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../adapters/chain/ethers-transaction-sender.ts';
+import { providerOf } from '../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../adapters/chain/connection/ethers-provider.ts';
+import { createAuthoritiesReader } from '../adapters/chain/readers/ethers-authorities.ts';
+import { sendAndWait } from '../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -31,7 +31,7 @@ import { changeAuthorities } from '../services/operator/changes/authorities.ts';
 import { createNetwork, type NetworkPlan } from '../services/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../services/operator/operator.ts';
 import { systemWorld } from '../services/scheduler/service-scheduler.ts';
-import type { AuthorityCard, Network } from '../sharing/network-file.ts';
+import type { AuthorityCard, Network } from '../sharing/network/network-file.ts';
 import { ready, spawnService, stopService } from './service-processes.ts';
 
 export interface Company extends AuthorityCard {

@@ -15,14 +15,14 @@ import { DAY_SECONDS } from '../base/durations.ts';
 import type { ErrorCode } from '../base/error-codes/index.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
-import type { Requirement } from '../proofs/conditions/words.ts';
+import type { Requirement } from '../proofs/conditions/requirement.ts';
 import { advanceBuying, saveBought } from '../services/member/buying/purchases/purchases.ts';
 import { publishRequest, requests, saveRequestDraft } from '../services/member/buying/requests/publish-request.ts';
 import { datasets } from '../services/member/data/datasets/datasets.ts';
 import { knownParts } from '../services/member/data/datasets/lineage.ts';
 import { makePart } from '../services/member/data/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../services/member/data/datasets/tables.ts';
-import type { OpenHome } from '../services/member/home/participant.ts';
+import type { OpenHome } from '../services/member/home/open-home.ts';
 import { fetchPreview } from '../services/member/market/previews/previews.ts';
 import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { offeredData } from '../services/member/selling/offers/offered-data.ts';
@@ -30,7 +30,7 @@ import { advanceSale, draftSale, sales, type Trial, tryRequest } from '../servic
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import { bindingClaimIn } from '../sharing/trade/preview-claim.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
-import type { Watch } from '../sharing/watch.ts';
+import type { Watch } from '../sharing/workflows/watch.ts';
 import { abbreviateHex, digestOf, isInBlockOrder, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 

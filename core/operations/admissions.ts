@@ -11,7 +11,7 @@ import {
   INVITEE_LENGTH_MAX,
   NETWORK_INVITATION_EXTENSION,
   statedName,
-} from '../sharing/admission.ts';
+} from '../sharing/membership/admission.ts';
 import { noWindow, operator } from './operation.ts';
 import { applicationIdText, line, nothing, path, wei } from './shapes.ts';
 

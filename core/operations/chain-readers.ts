@@ -4,7 +4,7 @@
  * `noWindow` means that the app's windows cannot make these calls (see operation.ts).
  */
 import { z } from 'zod';
-import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../sharing/auditors.ts';
+import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../sharing/chain/auditors.ts';
 import { noWindow } from './operation.ts';
 import { line, nothing, path } from './shapes.ts';
 

@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { importOptionsSchema } from '../dataset/import/options.ts';
-import { transientErrors } from '../sharing/service-ports.ts';
+import { transientErrors } from '../sharing/messages/service-ports.ts';
 import { noWindow, vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import {

@@ -5,8 +5,8 @@
  */
 
 import { z } from 'zod';
-import { admissionSchema } from '../sharing/admission.ts';
-import { applicationStates } from '../sharing/enrolment.ts';
+import { admissionSchema } from '../sharing/membership/admission.ts';
+import { applicationStates } from '../sharing/membership/enrolment.ts';
 import { noWindow, vault } from './operation.ts';
 import { address, applicationIdText, errorView, line, nothing, roleName, seconds, wei } from './shapes.ts';
 

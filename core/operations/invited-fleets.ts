@@ -6,10 +6,10 @@
  */
 import { z } from 'zod';
 import { type Sentence, say } from '../base/sentence.ts';
-import { invitationExtrasSchema, statedName } from '../sharing/admission.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limits.ts';
 import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
 import { templateSchema } from '../sharing/listings/template.ts';
+import { invitationExtrasSchema, statedName } from '../sharing/membership/admission.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
 import { shareDeliveryView, sharePlanView } from './shares.ts';

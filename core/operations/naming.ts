@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../base/company-name.ts';
-import { nameStates } from '../sharing/enrolment.ts';
+import { nameStates } from '../sharing/membership/enrolment.ts';
 import { vault } from './operation.ts';
 import { address, errorView, line, localizedText, nothing } from './shapes.ts';
 

@@ -3,7 +3,7 @@
  * The filters of `offer.list` and the app's screens both use these functions, so they always agree. The side `consumer` is the buyer.
  */
 
-import { offerOutcomes } from '../sharing/chain-reader.ts';
+import { offerOutcomes } from '../sharing/chain/chain-reader.ts';
 import { marketOutcomes } from '../sharing/trade/market.ts';
 import type { OfferView } from './offers.ts';
 

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { extentShape } from '../dataset/table/extent.ts';
 import { previewLevel, previewLevels } from '../dataset/table/preview-shape.ts';
-import { offerStates } from '../sharing/chain-reader.ts';
+import { offerStates } from '../sharing/chain/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../base/company-name.ts';
 import { localizedTextShape } from '../base/localized-text-shape.ts';
-import { nameStates, roleRequestStates } from '../sharing/enrolment.ts';
+import { nameStates, roleRequestStates } from '../sharing/membership/enrolment.ts';
 import {
   address,
   applicationIdText,

@@ -7,9 +7,9 @@
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
 import { isVisibleName } from '../base/names.ts';
+import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/accounting/rates.ts';
+import { noteLengthMax } from '../sharing/accounting/settlement.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
-import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
-import { noteLengthMax } from '../sharing/settlement.ts';
 import { admissionOperations } from './admissions.ts';
 import { chainReaderOperations } from './chain-readers.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';

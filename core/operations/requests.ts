@@ -6,13 +6,13 @@
 
 import { z } from 'zod';
 import { unitForPeople } from '../dataset/units/for-people.ts';
-import { boundOf, requirementSchemaFor } from '../proofs/conditions/words.ts';
+import { boundOf, requirementSchemaFor } from '../proofs/conditions/requirement.ts';
 import { columnView } from './datasets.ts';
 import { vault } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
 import { address, done, errorView, final, id32, line, localizedText, requirementRef, seconds, wei } from './shapes.ts';
 
-/** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
+/** The JSON description of a request's conditions, as defined in core/proofs/conditions/requirement.ts. */
 export const requirementDescriptionView = requirementSchemaFor(line);
 export type RequirementDescriptionView = z.infer<typeof requirementDescriptionView>;
 /** A request's conditions as the buyer typed them. The texts are not sanitised, because a command must publish them unchanged. */

@@ -8,8 +8,8 @@
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
 import { cutChoice } from '../dataset/table/cut-choice.ts';
-import { invitationExtrasSchema } from '../sharing/admission.ts';
 import { INVITATION_EXTENSION, INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
+import { invitationExtrasSchema } from '../sharing/membership/admission.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { confirmedNameView } from './confirmed-names.ts';
 import { destinationFields } from './destination.ts';

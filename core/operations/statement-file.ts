@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { formatCoins, isFree } from '../base/coins.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { quoted } from '../dataset/table/csv.ts';
-import { dayOf, sumOfMoney } from '../sharing/rates.ts';
+import { dayOf, sumOfMoney } from '../sharing/accounting/rates.ts';
 import { address, type Language, languageName, line, seconds } from './shapes.ts';
 import { closingLengthMax, statementNumber } from './statements.ts';
 

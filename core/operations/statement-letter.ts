@@ -5,7 +5,7 @@
 
 import { isFree } from '../base/coins.ts';
 import { type Sentence, say } from '../base/sentence.ts';
-import { dayOf } from '../sharing/rates.ts';
+import { dayOf } from '../sharing/accounting/rates.ts';
 import type { RoleName } from './shapes.ts';
 import { type Cell, type Letter, moneyTotal, weiTotal } from './statement-file.ts';
 import type { EntryView, OwnStatement } from './statements.ts';

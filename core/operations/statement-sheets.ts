@@ -6,7 +6,7 @@
 
 import { roundedCoins } from '../base/coins.ts';
 import { type Sentence, say } from '../base/sentence.ts';
-import { isZeroMoney, negatedMoney } from '../sharing/rates.ts';
+import { isZeroMoney, negatedMoney } from '../sharing/accounting/rates.ts';
 import { madeOffline } from './offline.ts';
 import type { RoleName } from './shapes.ts';
 import { type Cell, moneyTotal, priceCell, type Sheet, type Table, weiTotal } from './statement-file.ts';

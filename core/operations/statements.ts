@@ -4,8 +4,8 @@
  * (see operation.ts for the notation). Days and months are in UTC.
  */
 import { z } from 'zod';
-import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/rates.ts';
-import { monthPattern } from '../sharing/settlement.ts';
+import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/accounting/rates.ts';
+import { monthPattern } from '../sharing/accounting/settlement.ts';
 import { confirmedNameView } from './confirmed-names.ts';
 import { periodText } from './offers.ts';
 import { vault } from './operation.ts';

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { offerStates } from '../sharing/chain-reader.ts';
+import { offerStates } from '../sharing/chain/chain-reader.ts';
 import { noWindow } from './operation.ts';
 import { address, id32, nothing, offerIdText, offerRef, requirementRef, roleName, seconds } from './shapes.ts';
 

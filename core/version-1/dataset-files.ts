@@ -15,7 +15,7 @@ import { fromHex, type Hex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
 import type { FileLabel } from '../crypto/file-stream.ts';
 import type { FieldHash } from '../dataset/field.ts';
-import type { TransferOptions } from '../sharing/service-ports.ts';
+import type { TransferOptions } from '../sharing/messages/service-ports.ts';
 import { commitDataset } from './commitment.ts';
 import { type DatasetDocument, DatasetFolder, readDocument } from './dataset-folder.ts';
 import { receivePayload } from './dataset-payload.ts';

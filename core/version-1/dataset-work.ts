@@ -5,7 +5,7 @@
  */
 import type { Hex } from '../base/bytes.ts';
 import type { FileLabel } from '../crypto/file-stream.ts';
-import type { TransferOptions } from '../sharing/service-ports.ts';
+import type { TransferOptions } from '../sharing/messages/service-ports.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
 
 /** Identifies a dataset that the user owns or has received. */

@@ -3,15 +3,15 @@
  * Past events come from the member's local index of the chain, and current states come from calls to the contract.
  */
 
-import { contractReader } from '../adapters/chain/contract-calls.ts';
-import { withChainErrors } from '../adapters/chain/contract-events.ts';
-import { finalStateTag } from '../adapters/chain/finality.ts';
+import { contractReader } from '../adapters/chain/contracts/contract-calls.ts';
+import { withChainErrors } from '../adapters/chain/contracts/contract-events.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
 import { subjectOf } from '../adapters/chain/index/row-codec.ts';
 import { timelineEntry } from '../adapters/chain/index/timeline-entry.ts';
+import { finalStateTag } from '../adapters/chain/readers/finality.ts';
 import type { Hex } from '../base/bytes.ts';
-import { firstRecords } from '../sharing/chain.ts';
-import { offerStates } from '../sharing/chain-reader.ts';
+import { firstRecords } from '../sharing/chain/chain.ts';
+import { offerStates } from '../sharing/chain/chain-reader.ts';
 import type { MarketOffer, MarketReader } from './market.ts';
 import { readRequirementJson } from './requirement-document.ts';
 

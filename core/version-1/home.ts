@@ -3,19 +3,19 @@
  * Most functions in this folder take this bundle, a `FirstHome`. In names, `First` stands for version 1.
  */
 
-import type { BlockClock } from '../adapters/chain/block-clock.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
+import type { BlockClock } from '../adapters/chain/readers/block-clock.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
-import type { ChainReader } from '../sharing/chain-reader.ts';
-import type { Documents, RecordReader } from '../sharing/documents.ts';
-import type { Network } from '../sharing/network-file.ts';
-import { firstProxies } from '../sharing/network-proxies.ts';
-import type { Outbox } from '../sharing/outbox.ts';
-import type { PkgPort, Proxies, TransferOptions } from '../sharing/service-ports.ts';
+import type { ChainReader } from '../sharing/chain/chain-reader.ts';
+import type { Documents, RecordReader } from '../sharing/documents/documents.ts';
+import type { PkgPort, Proxies, TransferOptions } from '../sharing/messages/service-ports.ts';
+import type { Network } from '../sharing/network/network-file.ts';
+import { firstProxies } from '../sharing/network/network-proxies.ts';
+import type { Outbox } from '../sharing/workflows/outbox.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
 import type { DatasetRef, FirstWorker } from './dataset-work.ts';
 import { createEthersMarket } from './ethers-market.ts';

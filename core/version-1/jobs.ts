@@ -1,10 +1,11 @@
 /** Says which trades belong to version 1, and advances them for the agenda. */
-import { type DocumentFamily, hasDocument } from '../sharing/documents.ts';
+
+import { whileOnline } from '../sharing/chain/while-online.ts';
+import { type DocumentFamily, hasDocument } from '../sharing/documents/documents.ts';
 import { saleDocument } from '../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../sharing/trade/request-workflow.ts';
-import type { Watch } from '../sharing/watch.ts';
-import { whileOnline } from '../sharing/while-online.ts';
+import type { Watch } from '../sharing/workflows/watch.ts';
 import { advancePurchase, purchases } from './buying.ts';
 import { type FirstHome, isOwn } from './home.ts';
 import { offerDocument } from './offer-workflow.ts';

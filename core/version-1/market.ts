@@ -3,8 +3,8 @@
  * history (paper section 8.5). This contract says *consumer* for buyer, and *bond* for deposit. `ethers-market.ts` implements the reader.
  */
 import type { Hex } from '../base/bytes.ts';
-import type { ChainOffer } from '../sharing/chain-reader.ts';
-import type { TimelineEntry } from '../sharing/timeline.ts';
+import type { ChainOffer } from '../sharing/chain/chain-reader.ts';
+import type { TimelineEntry } from '../sharing/chain/timeline.ts';
 import type { RequirementFields } from './requirement.ts';
 import type { RequirementDocument } from './requirement-document.ts';
 

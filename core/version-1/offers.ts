@@ -5,9 +5,9 @@
 
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
-import { datasetDocument, type ReadyDataset } from '../sharing/dataset-record.ts';
-import { supervision, type Watch } from '../sharing/watch.ts';
-import { advance } from '../sharing/workflow.ts';
+import { datasetDocument, type ReadyDataset } from '../sharing/datasets/dataset-record.ts';
+import { supervision, type Watch } from '../sharing/workflows/watch.ts';
+import { advance } from '../sharing/workflows/workflow.ts';
 import { type FirstHome, type HomeAccess, withFirstProxies } from './home.ts';
 import { type OfferWork, offerDocument, offerMachine } from './offer-workflow.ts';
 

@@ -21,15 +21,15 @@ import { type Delivery, isOfRecordedSize, type OpenVerdict, open, verifyFragment
 import type { Fragment, PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader, decodeIdentityKey, encodeIdentityKey } from '../crypto/scheme-encodings.ts';
 import { decodeGrantPreimage, grantHash, headerHash } from '../crypto/scheme-hashes.ts';
-import type { MethodCall } from '../sharing/chain.ts';
-import type { ChainDataRecord, ChainReader } from '../sharing/chain-reader.ts';
-import { datasetIdentity } from '../sharing/dataset-workflow.ts';
-import { type Documents, documentFamily } from '../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../sharing/enrolment.ts';
-import type { Network } from '../sharing/network-file.ts';
-import type { Outbox } from '../sharing/outbox.ts';
-import { type PkgPort, type Proxies, type ProxyPort, resultsOf, type TransferOptions } from '../sharing/service-ports.ts';
-import type { Machine } from '../sharing/workflow.ts';
+import type { MethodCall } from '../sharing/chain/chain.ts';
+import type { ChainDataRecord, ChainReader } from '../sharing/chain/chain-reader.ts';
+import { datasetIdentity } from '../sharing/datasets/dataset-workflow.ts';
+import { type Documents, documentFamily } from '../sharing/documents/documents.ts';
+import { hexOfLength, hexUpTo } from '../sharing/membership/enrolment.ts';
+import { type PkgPort, type Proxies, type ProxyPort, resultsOf, type TransferOptions } from '../sharing/messages/service-ports.ts';
+import type { Network } from '../sharing/network/network-file.ts';
+import type { Outbox } from '../sharing/workflows/outbox.ts';
+import type { Machine } from '../sharing/workflows/workflow.ts';
 import type { MarketOffer, MarketReader } from './market.ts';
 import { receivingIdentity } from './offer-workflow.ts';
 

@@ -7,7 +7,7 @@ import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { RequirementView } from '../operations/requests.ts';
 import { secondsView } from '../operations/shapes.ts';
-import { whileOnline } from '../sharing/while-online.ts';
+import { whileOnline } from '../sharing/chain/while-online.ts';
 import { requirements } from './buying.ts';
 import { type FirstHome, isOwn } from './home.ts';
 import type { MarketRequirement } from './market.ts';

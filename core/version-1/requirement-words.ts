@@ -3,8 +3,8 @@
  * can be shown and published again. Also describes a legacy requirement in one sentence.
  */
 
+import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/requirement.ts';
 import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
-import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { RequirementDocument } from './requirement-shape.ts';
 
 const MILLION = '1000000';

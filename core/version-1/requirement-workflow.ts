@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { provedStatementSchema } from '../proofs/proof.ts';
-import { documentFamily } from '../sharing/documents.ts';
-import { hexOfLength } from '../sharing/enrolment.ts';
+import { documentFamily } from '../sharing/documents/documents.ts';
+import { hexOfLength } from '../sharing/membership/enrolment.ts';
 import { parseRequirementDocument } from './requirement-document.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);

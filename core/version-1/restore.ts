@@ -3,10 +3,10 @@
  * from its recovery phrase. The callback `miss` reports what cannot be restored. In names, `First` stands for version 1.
  */
 
-import type { Publication } from '../adapters/chain/chain-history.ts';
+import type { Publication } from '../adapters/chain/readers/chain-history.ts';
 import { say } from '../base/sentence.ts';
-import { datasetDocument } from '../sharing/dataset-record.ts';
-import { type Keyed, type Miss, notRestorable, type Restored } from '../sharing/restored.ts';
+import { datasetDocument } from '../sharing/datasets/dataset-record.ts';
+import { type Keyed, type Miss, notRestorable, type Restored } from '../sharing/documents/restored.ts';
 import { advancePurchase } from './buying.ts';
 import type { FirstWorker } from './dataset-work.ts';
 import type { FirstHome } from './home.ts';

@@ -6,7 +6,7 @@ import { replacing } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { OfferView } from '../operations/offers.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';
-import { transferOf, type Watch } from '../sharing/watch.ts';
+import { transferOf, type Watch } from '../sharing/workflows/watch.ts';
 import { beginPurchase, saveReceivedFile } from './buying.ts';
 import type { FirstHome } from './home.ts';
 import type { Decided, TradeJob } from './jobs.ts';

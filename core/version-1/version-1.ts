@@ -6,7 +6,7 @@ import type { Hex } from '../base/bytes.ts';
 import type { OfferView, PaymentView } from '../operations/offers.ts';
 import type { ReceivedView } from '../operations/purchases.ts';
 import type { RequirementView } from '../operations/requests.ts';
-import type { Watch } from '../sharing/watch.ts';
+import type { Watch } from '../sharing/workflows/watch.ts';
 import { fileView } from './column-view.ts';
 import { type CommandHandlers, commandHandlers } from './command-handlers.ts';
 import type { FirstWorker } from './dataset-work.ts';

@@ -14,7 +14,7 @@ import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveB
 import { setSchedule } from '../../core/services/backup/scheduled-backups.ts';
 import type { CallContext } from '../../core/services/hosting/link.ts';
 import { restoreHome } from '../../core/services/member/recovery/restore/restore.ts';
-import { serviceLabel } from '../service-words.ts';
+import { serviceLabel } from '../service-text.ts';
 import { runService } from './service-process.ts';
 
 const path = z.string().min(1).max(4096);

@@ -8,7 +8,7 @@ import { createQueue } from '../../core/base/task-queue.ts';
 import type { HealthEntryView } from '../../core/operations/health.ts';
 import type { Topic } from '../../core/operations/shapes.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
-import type { Call, MemberEvents, MemberHost } from '../../core/services/member/work/member.ts';
+import type { Call, MemberEvents, MemberHost } from '../../core/services/member/work/member-context.ts';
 import type { CollectingReport, TradeCounts } from '../views.ts';
 import { name as sampleName } from './delegate/sample-machine.ts';
 import type { Surroundings } from './service-process.ts';

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { testConnection } from '../../core/services/network/connection-test.ts';
-import { readNetworkFile } from '../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../core/sharing/network/network-file.ts';
 import { runService } from './service-process.ts';
 
 runService(async () => ({

@@ -16,7 +16,7 @@ import type { Workers } from '../../core/services/member/home/world.ts';
 import { warnOfAuthority } from '../../core/services/member/membership/network/handlers.ts';
 import type { MemberProgram } from '../../core/services/member/program/program.ts';
 import { sealingTask } from '../../core/services/member/work/conversion-task.ts';
-import type { MemberContext, MemberHost } from '../../core/services/member/work/member.ts';
+import type { MemberContext, MemberHost } from '../../core/services/member/work/member-context.ts';
 import { describeProgress } from '../../core/services/member/work/progress.ts';
 import { inLanguage } from '../language.ts';
 import type { Surroundings } from './service-process.ts';

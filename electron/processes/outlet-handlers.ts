@@ -5,7 +5,7 @@
  */
 import type { Handlers } from '../../core/services/hosting/link.ts';
 import { hasSeals, noteOutlets, outletList, reportOutlets } from '../../core/services/member/selling/shares/outlets.ts';
-import type { MemberContext } from '../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../core/services/member/work/member-context.ts';
 
 export function outletHandlers(inHome: <Result>(work: (member: MemberContext) => Promise<Result>) => Promise<Result>): Handlers {
   return {

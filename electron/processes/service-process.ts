@@ -8,7 +8,7 @@ import { enableNativeCurves } from '../../core/adapters/system/node-curves.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
-import { serviceLabel } from '../service-words.ts';
+import { serviceLabel } from '../service-text.ts';
 
 /** A service's connections to the main process and to other services of the app. Those other services are called its peers. */
 export interface Surroundings {

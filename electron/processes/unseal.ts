@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { openDocument, requireAcceptablePassphrase, sealDocument } from '../../core/crypto/sealed-document.ts';
-import { hexOfLength } from '../../core/sharing/enrolment.ts';
+import { hexOfLength } from '../../core/sharing/membership/enrolment.ts';
 import { runService } from './service-process.ts';
 
 const documentName = 'sealing-key';

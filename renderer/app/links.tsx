@@ -7,7 +7,7 @@ import { useLocation } from 'wouter';
 import type { InvitationView } from '../../electron/views.ts';
 import { call, useCall, useEvent } from '../api/client.ts';
 import { ConfirmDialog, toastError } from '../ui/index.ts';
-import { routeOf } from './places.ts';
+import { routeOf } from './item-routes.ts';
 import { useTexts } from './texts.ts';
 
 const InvitationState = createContext<InvitationView | null>(null);

@@ -2,7 +2,7 @@
 import { Activity, Archive, Cable, Factory, FolderOpen, MailOpen, Share2, UserPlus } from 'lucide-react';
 import { openInvitation } from '../features/shares/use-shares.ts';
 import { toastError } from '../ui/index.ts';
-import { machineRoute } from './places.ts';
+import { machineRoute } from './item-routes.ts';
 import { useTexts } from './texts.ts';
 import { useOperated, useTrader } from './trader.ts';
 

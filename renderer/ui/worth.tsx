@@ -4,7 +4,7 @@
  */
 import { createContext, useContext } from 'react';
 import type { Language } from '../../core/operations/shapes.ts';
-import { type Rates, worthOf } from '../../core/sharing/rates.ts';
+import { type Rates, worthOf } from '../../core/sharing/accounting/rates.ts';
 import { localeOf } from '../../electron/language.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { formatCoins } from './format.ts';

@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { launch } from '../e2e/app.ts';
-import { trySample } from '../e2e/sample-trade.ts';
+import { launch } from '../e2e/kit/app.ts';
+import { trySample } from '../e2e/kit/sample-trade.ts';
 import { measureLargeFile } from './app-data/large-file.ts';
 import { measureViewer } from './app-data/viewer.ts';
 

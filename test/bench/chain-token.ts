@@ -5,8 +5,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { ChainAccess } from '../../core/adapters/chain/chain-access.ts';
-import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { ChainAccess } from '../../core/adapters/chain/connection/chain-access.ts';
+import { ChainProvider } from '../../core/adapters/chain/connection/ethers-provider.ts';
 import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { startFront } from '../../core/adapters/http/server/front.ts';
 import { startJsonRpcServer } from '../../core/adapters/ledger/json-rpc-server.ts';
@@ -14,7 +14,7 @@ import { sleep } from '../../core/adapters/system/polling.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { median } from '../../core/services/network/validator-survey.ts';
 import { ChainGate } from '../../core/services/validator/chain-gate.ts';
-import { chainToken } from '../../core/sharing/chain-access.ts';
+import { chainToken } from '../../core/sharing/chain/chain-access.ts';
 import { foundedState, paperCompany, withContent } from '../kit/nodes/plan-scene.ts';
 import { figure } from './figures.ts';
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode } from '../../core/services/node/creation.ts';
+import { jsonCli } from '../kit/commands/cli-member.ts';
 import { begin } from '../kit/commands/command-line.ts';
-import { jsonCli } from '../kit/commands/typing-member.ts';
 import { usageOf } from './feeds/usage.ts';
 import { figure } from './figures.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { ShareChoice } from '../../core/operations/shares.ts';
 import type { Caller } from '../../core/services/member/work/progress.ts';
-import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../core/sharing/chain/chain-reader.ts';
 import { HOUR_MS, until } from '../kit/feeds/feed-scene.ts';
 import { startTradeNetwork } from '../kit/networks/trade-network.ts';
 import { addSource, log, paidOffers, SERIES, startRun } from './feeds/plant-scene.ts';

@@ -9,8 +9,8 @@ import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import type { FieldHash } from '../../core/dataset/field.ts';
 import { encodeSlots } from '../../core/proofs/conditions/encoding.ts';
 import { exampleFor } from '../../core/proofs/conditions/example.ts';
+import { parseRequirement } from '../../core/proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../core/proofs/conditions/statements.ts';
-import { parseRequirement } from '../../core/proofs/conditions/words.ts';
 import { calculateWitness } from './witness.ts';
 
 const atLeast = (fact: string, bound: string) => ({ fact, atLeast: bound });

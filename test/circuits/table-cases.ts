@@ -25,8 +25,8 @@ import { KINDS, PACK_CELLS, SEGMENT_CELLS, TAG_LEAF } from '../../core/dataset/t
 import { FIRST_MEASURE, factNames, indexOfFact } from '../../core/dataset/table/facts.ts';
 import { ceilDivide, floorDivide } from '../../core/dataset/table/integers.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from '../../core/proofs/conditions/encoding.ts';
+import type { Requirement } from '../../core/proofs/conditions/requirement.ts';
 import { readingsProofs, requirementStatement } from '../../core/proofs/conditions/statements.ts';
-import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import type { WitnessInput, WitnessInputs } from '../../core/proofs/proof.ts';
 import { seededRandom } from '../kit/runner/seeded-random.ts';
 import { type FilledColumn, tableOf } from '../kit/tables/small-table.ts';

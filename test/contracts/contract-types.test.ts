@@ -1,11 +1,11 @@
 /**
- * Derives the types in core/sharing/contract-types.ts from the built contracts, and fails if that file differs.
+ * Derives the types in core/sharing/chain/contract-types.ts from the built contracts, and fails if that file differs.
  * `npm test -- contract-types --update` rewrites the file.
  */
 import { EventFragment, FunctionFragment, type Interface, type ParamType } from 'ethers';
 import { expect, test } from 'vitest';
 import { buildContracts } from '../../contracts/build.ts';
-import { abiOf, solidityNames } from '../../core/adapters/chain/contract-artifacts.ts';
+import { abiOf, solidityNames } from '../../core/adapters/chain/contracts/contract-artifacts.ts';
 
 /** Arguments may have several forms. Results and events have one. */
 const scalars = { given: { whole: 'Whole', bytes: 'Bytes' }, read: { whole: 'bigint', bytes: 'Hex' } };
@@ -51,7 +51,7 @@ test('the types of calls, results and events match the contracts', async () => {
   await buildContracts();
   await expect(`/** The functions and events of the contracts. test/contracts/contract-types.test.ts generates this file from the ABIs. */
 // biome-ignore-all format: generated
-import type { Hex } from '../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
 
 /** A whole number. A string holds its decimal digits. */
 type Whole = bigint | number | string;
@@ -65,5 +65,5 @@ ${byContract(functionsOf)}
 export interface ContractEvents {
 ${byContract(eventsOf)}
 }
-`).toMatchFileSnapshot('../../core/sharing/contract-types.ts');
+`).toMatchFileSnapshot('../../core/sharing/chain/contract-types.ts');
 });

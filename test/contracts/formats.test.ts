@@ -7,10 +7,10 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
-import { noContract } from '../../core/sharing/chain.ts';
-import { entityRoles, entityRolesAll, offerStates } from '../../core/sharing/chain-reader.ts';
-import { enrolmentTypes } from '../../core/sharing/enrolment.ts';
-import { dataRecordTypes } from '../../core/sharing/typed-data.ts';
+import { noContract } from '../../core/sharing/chain/chain.ts';
+import { entityRoles, entityRolesAll, offerStates } from '../../core/sharing/chain/chain-reader.ts';
+import { dataRecordTypes } from '../../core/sharing/chain/typed-data.ts';
+import { enrolmentTypes } from '../../core/sharing/membership/enrolment.ts';
 import { type LocalContract, LocalEvm } from './local-evm.ts';
 
 const wallet = (digit: string): Wallet => new Wallet(`0x${digit.repeat(64)}`);

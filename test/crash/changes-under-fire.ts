@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { providerOf } from '../../core/adapters/chain/connect.ts';
-import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../core/adapters/chain/connection/connect.ts';
+import { createAuthoritiesReader } from '../../core/adapters/chain/readers/ethers-authorities.ts';
 import type { AuthorityOperatorClient } from '../../core/adapters/http/clients/authority.ts';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';

@@ -17,8 +17,8 @@ import { type ExportFormat, exportFormats } from '../../core/dataset/table/expor
 import { greater } from '../../core/dataset/table/integers.ts';
 import { columnMappingOf } from '../../core/proofs/conditions/column-mapping.ts';
 import { columnsAsked } from '../../core/proofs/conditions/columns-asked.ts';
+import type { Requirement } from '../../core/proofs/conditions/requirement.ts';
 import { tryColumns } from '../../core/proofs/conditions/trial.ts';
-import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { offerNotes } from '../../core/sharing/trade/offer-notes.ts';
 import { concealedIn, roundingOf } from '../../core/sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../core/sharing/trade/terms-of-use.ts';

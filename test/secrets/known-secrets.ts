@@ -34,8 +34,8 @@ import {
 } from '../../core/crypto/scheme-encodings.ts';
 import { type DocumentLock, openDocument } from '../../core/crypto/sealed-document.ts';
 import type { networkFolders } from '../../core/services/network/folders.ts';
-import { readNetworkFile } from '../../core/sharing/network-file.ts';
-import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
+import { proxyShareLabel } from '../../core/sharing/messages/proxy-messages.ts';
+import { readNetworkFile } from '../../core/sharing/network/network-file.ts';
 import type { Secret } from './encodings.ts';
 
 /** An owner or buyer whose recovery phrase the test knows. */

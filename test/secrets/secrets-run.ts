@@ -11,7 +11,7 @@ import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
 import { ready, spawnService } from '../../core/demo/service-processes.ts';
 import { readServiceDescription } from '../../core/services/hosting/service-description.ts';
-import { createMemberHome } from '../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../core/services/member/home/home-opening.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/networks/story-network.ts';
 import type { StoryLine } from '../kit/networks/story-process.ts';

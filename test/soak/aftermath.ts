@@ -1,6 +1,6 @@
 /** Checks the validators over JSON-RPC after a soak run. */
 
-import { loadVerifier } from '../../core/adapters/chain/load-verifier.ts';
+import { loadVerifier } from '../../core/adapters/chain/validators/load-verifier.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { genesisHash } from '../../core/ledger/genesis.ts';
 import type { ValidatorNetwork } from '../kit/consensus/validators.ts';

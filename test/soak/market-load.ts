@@ -4,21 +4,21 @@
  */
 
 import { type BaseWallet, toBeHex, Wallet } from 'ethers';
-import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
-import { deployContracts } from '../../core/adapters/chain/contract-deployment.ts';
-import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainProvider } from '../../core/adapters/chain/connection/ethers-provider.ts';
+import { loadContractArtifact } from '../../core/adapters/chain/contracts/contract-artifacts.ts';
+import { deployContracts } from '../../core/adapters/chain/contracts/contract-deployment.ts';
+import { sendAndWait } from '../../core/adapters/chain/transactions/ethers-transaction-sender.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import type { ChainAccount } from '../../core/crypto/key-derivation.ts';
 import { tradeBinding, tradeOfferId, tradeRequestId } from '../../core/proofs/conditions/identifiers.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
 import type { ContractProof } from '../../core/proofs/proof.ts';
 import { parseVerifyingKey, type VerifyingKey } from '../../core/proofs/verifying-key.ts';
-import type { ContractName } from '../../core/sharing/chain.ts';
-import { entityRoles } from '../../core/sharing/chain-reader.ts';
-import { enrolmentTypes } from '../../core/sharing/enrolment.ts';
+import type { ContractName } from '../../core/sharing/chain/chain.ts';
+import { entityRoles } from '../../core/sharing/chain/chain-reader.ts';
+import { dataRecordTypes, signTypedData } from '../../core/sharing/chain/typed-data.ts';
+import { enrolmentTypes } from '../../core/sharing/membership/enrolment.ts';
 import { describedHash, signReceipt } from '../../core/sharing/trade/messages.ts';
-import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
 import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
 
 const PRICE = 1000n;

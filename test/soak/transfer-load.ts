@@ -5,7 +5,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type BaseWallet, Interface, Transaction } from 'ethers';
-import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { ChainProvider } from '../../core/adapters/chain/connection/ethers-provider.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { Seeded } from '../simulator/seeded.ts';
 import type { MarketLoad } from './market-load.ts';

@@ -263,7 +263,7 @@ test('few modules use the index of version 1', () => {
     'core/services/data/file-work.ts',
     'core/services/data/files.ts',
     'core/services/data/table-viewer.ts',
-    'core/services/member/home/participant.ts',
+    'core/services/member/home/open-home.ts',
     'core/services/member/home/world.ts',
     'core/services/member/program/version-1-overlay.ts',
   ]);

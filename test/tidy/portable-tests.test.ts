@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { linuxTools } from '../kit/runner/suites.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
-const exempt = [...linuxTools, 'test/**/*.long.test.ts', 'test/e2e/!(newcomer|window).test.ts', 'test/tidy/portable-tests.test.ts'];
+const exempt = [...linuxTools, 'test/**/*.long.test.ts', 'test/e2e/*/!(newcomer|window).test.ts', 'test/tidy/portable-tests.test.ts'];
 const lines = projectFiles()
   .filter((file) => file.endsWith('.test.ts') && !exempt.some((pattern) => matchesGlob(file, pattern)))
   .flatMap((file) =>

@@ -1,4 +1,4 @@
-/** Checks that all output goes through core/cli/output.ts, which makes it plain text. */
+/** Checks that all output goes through core/cli/output/output.ts, which makes it plain text. */
 import { expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -13,12 +13,14 @@ function linesMatching(pattern: RegExp, folder: string, except: readonly string[
 
 test('only output.ts and the hidden prompt write to the terminal', () => {
   const writes = /\bprocess\.std(?:out|err)\b|\bconsole\.\w+\(|\bstd(?:out|err)\b.*'node:process'|\bwrite(?:File)?Sync\([12],/;
-  expect(linesMatching(writes, 'core/', ['core/cli/output.ts', 'core/adapters/home/passphrase-input.ts'])).toEqual([]);
-  expect(linesMatching(/\bterminal\.std|\bprocess\.exitCode/, 'core/cli/', ['core/cli/output.ts', 'core/cli/command-line.ts'])).toEqual([]);
+  expect(linesMatching(writes, 'core/', ['core/cli/output/output.ts', 'core/adapters/home/passphrase-input.ts'])).toEqual([]);
+  expect(
+    linesMatching(/\bterminal\.std|\bprocess\.exitCode/, 'core/cli/', ['core/cli/output/output.ts', 'core/cli/command-line.ts']),
+  ).toEqual([]);
 });
 
 test('commands pass each line as an argument of its own, because a line break within an argument is printed as a space', () => {
   const lineBreak = /^(?!.*(?:\bwrite\(|\.end\(|\.split\(|\.replace\(|\.addHelpText\()).*\\n/;
   // The letterhead's lines are joined to be stored, and split again to be printed.
-  expect(linesMatching(lineBreak, 'core/cli/', ['core/cli/network/letterhead-action.ts', 'core/cli/completion.ts'])).toEqual([]);
+  expect(linesMatching(lineBreak, 'core/cli/', ['core/cli/network/letterhead-action.ts', 'core/cli/help/completion.ts'])).toEqual([]);
 });

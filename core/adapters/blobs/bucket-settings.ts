@@ -7,7 +7,7 @@ import { regionOf } from '../../base/bucket-region.ts';
 import { sessionTokenLengthMax } from '../../base/limits.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import type { AskedAccess, BucketAccess } from '../../operations/destination.ts';
-import { serviceUrl } from '../../sharing/network-file.ts';
+import { serviceUrl } from '../../sharing/network/network-file.ts';
 
 const credential = z.string().regex(/^[!-~]{1,256}$/);
 

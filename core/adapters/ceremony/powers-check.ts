@@ -6,7 +6,7 @@ import type { Curve } from 'ffjavascript';
 import { createBLAKE2b, createSHA256 } from 'hash-wasm';
 import { equalBytes } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { type PublicFile, publicFiles } from '../../sharing/public-files.ts';
+import { type PublicFile, publicFiles } from '../../sharing/network/public-files.ts';
 import { type Arithmetic, groupCheckCost, TERM_COST } from './arithmetic.ts';
 import { type Chain, checkChain, productOf } from './contribution-chain.ts';
 import { powersInvalid } from './errors.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { memberKindsWhere } from '../../sharing/document-kinds.ts';
+import { memberKindsWhere } from '../../sharing/documents/document-kinds.ts';
 import { type ArchivedDelivery, archiveOf } from '../home/archive.ts';
 import { documentFile, type HomeStore } from '../home/home-store.ts';
 import { writeFailure } from '../system/atomic-file.ts';

@@ -8,7 +8,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { fileAdvice, reasonOf } from '../../base/file-failure.ts';
 import { say } from '../../base/sentence.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { type KeyedFolder, storedFile } from './keyed-folder.ts';
 

@@ -10,7 +10,7 @@ import { zoneOf } from '../../dataset/table/exported.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { type KeyedFolder, storedFile } from './keyed-folder.ts';
 import { withTable, writeTableFolder } from './table-folder.ts';

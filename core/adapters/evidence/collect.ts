@@ -12,6 +12,7 @@ import type { ChainVerifier, LinkedBlock } from '../../ledger/chain-verifier.ts'
 import { inclusionProof } from '../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceipt, logsBloom } from '../../ledger/receipt.ts';
 import { snarkjsProof } from '../../proofs/proof.ts';
+import type { TimelineEntry } from '../../sharing/chain/timeline.ts';
 import {
   type CertifiedTransaction,
   canonicalJson,
@@ -25,12 +26,11 @@ import {
 } from '../../sharing/evidence/document.ts';
 import { evidenceNotAvailable } from '../../sharing/evidence/refusals.ts';
 import { checkCertificates } from '../../sharing/evidence/transactions.ts';
-import type { TimelineEntry } from '../../sharing/timeline.ts';
-import type { BlockClient } from '../chain/block-client.ts';
-import { abiOf } from '../chain/contract-artifacts.ts';
-import { findLogs, withChainErrors } from '../chain/contract-events.ts';
-import type { ChainProvider } from '../chain/ethers-provider.ts';
-import { decodeOfferCall, marketCodec } from '../chain/trade-calls.ts';
+import type { ChainProvider } from '../chain/connection/ethers-provider.ts';
+import { abiOf } from '../chain/contracts/contract-artifacts.ts';
+import { findLogs, withChainErrors } from '../chain/contracts/contract-events.ts';
+import { decodeOfferCall, marketCodec } from '../chain/contracts/trade-calls.ts';
+import type { BlockClient } from '../chain/validators/block-client.ts';
 import type { Follower } from '../chain/verified/follower.ts';
 import { falseReceipt, positionIn } from '../chain/verified/hints.ts';
 

@@ -6,9 +6,9 @@
 import type { Evidence } from '../../sharing/evidence/document.ts';
 import { checkTrade, type RecordedTrade } from '../../sharing/evidence/trade.ts';
 import { checkTransactions } from '../../sharing/evidence/transactions.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { loadVerifier } from '../chain/load-verifier.ts';
-import { marketCodec } from '../chain/trade-calls.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
+import { marketCodec } from '../chain/contracts/trade-calls.ts';
+import { loadVerifier } from '../chain/validators/load-verifier.ts';
 import { loadPoseidon } from '../proving/poseidon.ts';
 
 /** @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */

@@ -20,7 +20,7 @@ import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
 import { evidenceNotAvailable } from '../../sharing/evidence/refusals.ts';
 import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { type KeyedFolder, temporaryFolder } from '../datasets/keyed-folder.ts';
 import { TableFile } from '../datasets/table-file.ts';
 import { cellsFile, openCells, readTableDocument, writeCells } from '../datasets/table-folder.ts';

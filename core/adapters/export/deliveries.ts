@@ -5,7 +5,7 @@
 import type { Sentence } from '../../base/sentence.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import type { ExportFile } from './export-table.ts';
 import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './growing/columns.ts';
 import type { ListedSeries, WrittenCheck } from './growing/shapes.ts';

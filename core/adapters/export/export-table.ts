@@ -9,8 +9,8 @@ import { type Purchase, planJoined } from '../../dataset/table/export-joined.ts'
 import { type ExportPlan, planExport } from '../../dataset/table/export-plan.ts';
 import type { ExportedTable, ExportFormat } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
-import type { Requirement } from '../../proofs/conditions/words.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { askedColumns, type Offered } from '../../sharing/trade/as-requested.ts';
 import { copyToNewFile, notWritten } from '../datasets/copy-to-new-file.ts';
 import { replacing } from '../system/atomic-file.ts';

@@ -8,7 +8,7 @@ import type { Cells } from '../../dataset/table/exported.ts';
 import { floorDivide, greater, powerOfTen } from '../../dataset/table/integers.ts';
 import { precisionOf, roundingNote } from '../../dataset/table/rounding.ts';
 import { type Column, decimalsOf, EMPTY, INTEGER_END } from '../../dataset/table/table.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { type ExportTarget, requirePossible, writePlanned } from './export-table.ts';
 
 export interface Piece {

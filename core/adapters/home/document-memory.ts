@@ -2,7 +2,7 @@
  * An in-memory cache of a home's documents, which are small, named, encrypted files. It holds their names and their decrypted content.
  * The cache is valid only while this process is the only one that writes to the home.
  */
-import { decisionsFor } from '../../sharing/document-kinds.ts';
+import { decisionsFor } from '../../sharing/documents/document-kinds.ts';
 
 interface CachedDocument {
   readonly content: Promise<unknown>;

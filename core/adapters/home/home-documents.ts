@@ -7,8 +7,8 @@ import type { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
-import { kindOf } from '../../sharing/document-kinds.ts';
-import type { Documents, StoredDocument } from '../../sharing/documents.ts';
+import { kindOf } from '../../sharing/documents/document-kinds.ts';
+import type { Documents, StoredDocument } from '../../sharing/documents/documents.ts';
 import { type HomeStore, invalidFieldsOf } from './home-store.ts';
 
 export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' | 'list'>): Documents {

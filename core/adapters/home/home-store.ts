@@ -24,7 +24,7 @@ import {
   type SealingPorts,
   sealDocument,
 } from '../../crypto/sealed-document.ts';
-import { decisionsFor, kindOf } from '../../sharing/document-kinds.ts';
+import { decisionsFor, kindOf } from '../../sharing/documents/document-kinds.ts';
 import {
   clearPartialFiles,
   flushFolder,

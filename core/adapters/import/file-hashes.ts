@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { unreadable } from '../../dataset/import/refusals.ts';
-import type { Lineage } from '../../sharing/lineage.ts';
+import type { Lineage } from '../../sharing/datasets/lineage.ts';
 import { type InputFile, originalOf } from './input-file.ts';
 
 export interface FileHashes {

@@ -17,7 +17,7 @@ import { inFile, noRows, notForFormat, tooManyFiles, unreadable } from '../../da
 import { withFileNameInErrors } from '../../dataset/import/rows/joined-rows.ts';
 import { requireReadable, requireRecordable, widthOf } from '../../dataset/import/width.ts';
 import { titleList } from '../../dataset/table/cut-plan.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { FilesProgress } from './files-progress.ts';
 import { headOf } from './input-bytes.ts';
 import { FILES_MAX, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';

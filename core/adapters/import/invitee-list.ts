@@ -5,7 +5,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeText } from '../../base/typed-text.ts';
 import { RecordSplitter } from '../../dataset/import/formats/records.ts';
 import { readCoins } from '../../dataset/typed/numbers.ts';
-import { INVITEE_LENGTH_MAX, statedName } from '../../sharing/admission.ts';
+import { INVITEE_LENGTH_MAX, statedName } from '../../sharing/membership/admission.ts';
 import { fileBytes } from '../system/text-file.ts';
 import { codePageOf } from './code-pages.ts';
 

@@ -17,7 +17,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
-import { tokenNeeded } from '../../sharing/chain-access.ts';
+import { tokenNeeded } from '../../sharing/chain/chain-access.ts';
 import { keepCertificateFresh, readCertificate } from '../http/certificates/service-certificate.ts';
 import { frontAddress, isForwarded, trustInFront } from '../http/server/forwarding.ts';
 import { defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';

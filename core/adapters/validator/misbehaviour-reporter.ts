@@ -9,7 +9,7 @@ import { proofsMax } from '../../consensus/limits.ts';
 import { unfundedTransactionGasMax } from '../../ledger/limits.ts';
 import { type Misbehaviour, misbehaviourAddress } from '../../ledger/misbehaviour.ts';
 import type { OrderedLedger } from '../../ledger/ordering.ts';
-import { AccountKey } from '../../sharing/signatures.ts';
+import { AccountKey } from '../../sharing/chain/signatures.ts';
 
 interface ReporterOptions {
   readonly ledger: OrderedLedger;

@@ -8,7 +8,7 @@ import { say } from '../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import { CELL_LENGTH_MAX, SERIES_READ_MAX, type ViewerOutline } from '../../operations/viewer.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { requirePossible } from '../export/export-table.ts';
 import { exportPieces } from '../export/pieces.ts';
 import { Bins, binWidth } from './bins.ts';

@@ -4,10 +4,10 @@
  */
 import { english } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
-import { argumentInvalid, hexArgument, reasonArgument } from '../arguments.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid, hexArgument, reasonArgument } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, formatMs, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { addEntries, addResult, formatMs, print } from '../output/output.ts';
 
 const stateLabels = {
   waiting: 'waits for you',

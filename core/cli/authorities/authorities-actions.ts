@@ -11,11 +11,11 @@ import { networkIn } from '../../services/network/renewal.ts';
 import type { AuthoritiesChange } from '../../services/operator/changes/authorities.ts';
 import type { PkgSplit } from '../../services/operator/changes/pkg-split.ts';
 import { type SurveyedAuthority, surveyAuthorities } from '../../services/operator/inspection/authorities.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { iso } from '../formats.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print, warn } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { iso } from '../output/formats.ts';
+import { addResult, print, warn } from '../output/output.ts';
 
 export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const survey = await surveyAuthorities(home);

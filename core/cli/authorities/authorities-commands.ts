@@ -4,7 +4,7 @@
  * Any majority of the authorities can act as the private key generator (PKG), which admits members and issues their keys.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function authoritiesCommand(): Command {
   const authorities = new Command('authorities').description('run a network together with other companies');

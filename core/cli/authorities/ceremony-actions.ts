@@ -6,10 +6,10 @@
 import { english } from '../../base/sentence.ts';
 import type { CeremonyView } from '../../operations/network.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
-import { usesPublicFile } from '../../sharing/ceremony.ts';
+import { usesPublicFile } from '../../sharing/network/ceremony.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print, printMessage, warn } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { addResult, print, printMessage, warn } from '../output/output.ts';
 
 const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';
 

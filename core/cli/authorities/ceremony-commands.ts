@@ -3,7 +3,7 @@
  * single party can forge a proof. An operator begins the ceremony and finishes each of its two phases, and members contribute in between.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./ceremony-actions.ts');
 

@@ -4,12 +4,12 @@
  * An authority is the service that holds the company's share of the network's secret, and helps to admit members and issue their keys.
  */
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import { type HomeOptions, newLockOf } from '../homes/unlock.ts';
 import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print, printFields } from '../output.ts';
-import { type HomeOptions, newLockOf } from '../unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print, printFields } from '../output/output.ts';
 
 export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
   const { home, name } = options;

@@ -11,10 +11,10 @@ import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { decimalsOf } from '../../dataset/table/table.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import type { ColumnView, DatasetView } from '../../operations/datasets.ts';
-import { argumentInvalid, timeArgument } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 import { currentId } from './dataset-actions.ts';
 import { printNew } from './import-actions.ts';
 

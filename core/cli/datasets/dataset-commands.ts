@@ -4,9 +4,9 @@
  */
 
 import { Command, Option } from 'commander';
-import { ignoredOption } from '../help.ts';
-import { homeCommand } from '../home-command.ts';
-import { homeVariableOnlyIf } from '../shared-options.ts';
+import { ignoredOption } from '../help/help.ts';
+import { homeCommand } from '../homes/home-command.ts';
+import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { acceptUnsealedOption } from './unsealed-option.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');

@@ -1,10 +1,10 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
 import { backlogWarning } from '../../services/member/data/datasets/restore-backlog.ts';
-import { command } from '../command-hints.ts';
-import { addEntries, print, warn } from '../output.ts';
-import { withStored } from '../stored-handlers.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { withStored } from '../homes/stored-handlers.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, print, warn } from '../output/output.ts';
 import { nodeLines, repeatLine } from './deletion-text.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 

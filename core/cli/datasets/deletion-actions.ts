@@ -1,9 +1,9 @@
 /** Implements `vouchsafe dataset rename|archive|unarchive|delete`. */
 import { errorOf } from '../../services/hosting/link.ts';
-import { id32 } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { id32 } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 import { nodeLines, repeatLine } from './deletion-text.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {

@@ -4,8 +4,8 @@
  */
 import { english } from '../../base/sentence.ts';
 import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
-import { command } from '../command-hints.ts';
-import { formatSeconds } from '../output.ts';
+import { command } from '../output/command-hints.ts';
+import { formatSeconds } from '../output/output.ts';
 
 export function nodeLines({ nodes }: DeletionView): string[] {
   return nodes.map(

@@ -2,8 +2,8 @@
 import { english } from '../../base/sentence.ts';
 import { dateOrders, encodings, type ImportOptions, importOptionsSchema } from '../../dataset/import/options.ts';
 import type { ResponseOf } from '../../operations/table.ts';
-import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../arguments.ts';
-import { shellWord } from '../command-hints.ts';
+import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
+import { shellWord } from '../output/command-hints.ts';
 
 type Single =
   | 'encoding'

@@ -2,8 +2,8 @@
 import { english } from '../../base/sentence.ts';
 import { describeMisreadUnit } from '../../dataset/units/misread.ts';
 import type { StoredDataset } from '../../operations/datasets.ts';
-import { command } from '../command-hints.ts';
-import { warn } from '../output.ts';
+import { command } from '../output/command-hints.ts';
+import { warn } from '../output/output.ts';
 
 export function warnOfMisreadUnits(home: string, { datasetId, name, misreadUnits }: Omit<StoredDataset, 'state'>): void {
   for (const column of misreadUnits) warn(`Dataset "${name}": ${english(describeMisreadUnit(column))}`);

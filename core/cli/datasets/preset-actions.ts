@@ -8,10 +8,10 @@ import { readHeader } from '../../adapters/import/inspect.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
 import { requirePreset } from '../../services/member/data/datasets/import-presets.ts';
-import { command, shellWord } from '../command-hints.ts';
-import { addEntries, addResult, print } from '../output.ts';
-import { withStored } from '../stored-handlers.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { withStored } from '../homes/stored-handlers.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { addEntries, addResult, print } from '../output/output.ts';
 
 /** Lists the presets that are stored in this home. */
 export async function listPresets(options: HomeOptions): Promise<void> {

@@ -4,10 +4,10 @@ import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { quietSecondsMax, type WatchedFolderView } from '../../operations/datasets.ts';
 import type { ErrorView } from '../../operations/shapes.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 
 export async function show(options: HomeOptions): Promise<void> {
   report(await withMember(options, (call) => call('watch.get', {})), options.home);

@@ -12,11 +12,11 @@ import { type DocumentLock, requireAcceptablePassphrase } from '../../crypto/sea
 import { type DelegateView, delegateName } from '../../operations/delegates.ts';
 import { createGateway } from '../../services/member/membership/delegates/gateway.ts';
 import { grantOf } from '../../services/member/membership/delegates/grant.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { addressArgument, argumentInvalid, parseCoins } from '../arguments.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
+import { addressArgument, argumentInvalid, parseCoins } from '../input/arguments.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
-import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
+import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output/output.ts';
 
 interface CreateOptions extends HomeOptions {
   readonly coins: string;

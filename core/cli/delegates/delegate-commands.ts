@@ -3,7 +3,7 @@
  * (an account on the chain) and with a limited balance, and does not have the member's recovery phrase.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./delegate-actions.ts');
 const which = ['<delegate>', 'its name, number or address'] as const;

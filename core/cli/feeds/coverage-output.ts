@@ -4,7 +4,7 @@
  * Each line also says whether the owner has promised the coverage and the longest gap, and how that promise is checked.
  */
 import type { ColumnCoverage } from '../../sharing/listings/coverage.ts';
-import { iso } from '../formats.ts';
+import { iso } from '../output/formats.ts';
 
 const proofLabels = { proved: 'promise proved', 'on-delivery': 'promise checked on delivery', none: 'not promised' };
 

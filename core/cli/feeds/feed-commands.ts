@@ -7,7 +7,7 @@ import { Command, Option } from 'commander';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./feed-actions.ts');
 

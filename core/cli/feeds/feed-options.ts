@@ -13,12 +13,12 @@ import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { type ColumnChoice, type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
-import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
 import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
 export interface PromiseOptions extends HomeOptions, HoursOptions {

@@ -4,7 +4,7 @@
  */
 import { readDaysOff, readShifts } from '../../dataset/typed/hours.ts';
 import { allWeek, DAYS_OFF_MAX, SHIFTS_MAX, type WorkingHours } from '../../dataset/working-hours.ts';
-import { argumentInvalid, zoneArgument } from '../arguments.ts';
+import { argumentInvalid, zoneArgument } from '../input/arguments.ts';
 
 /** A value is false for `--no-hours` or `--no-days-off`, which remove the setting. */
 export interface HoursOptions {

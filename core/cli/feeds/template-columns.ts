@@ -10,7 +10,7 @@ import { sureSpelling } from '../../dataset/units/spelling.ts';
 import type { ColumnChoice, FeedChoice } from '../../operations/feeds.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceSeriesView } from '../../operations/sources.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
 import {
   differenceQuestion,
@@ -20,10 +20,10 @@ import {
   suggestedSeries,
   unitStatement,
 } from '../../sharing/listings/template-series.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { shellWord } from '../command-hints.ts';
-import { warn } from '../output.ts';
-import { ask, canAsk, confirms } from '../questions.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { ask, canAsk, confirms } from '../input/questions.ts';
+import { shellWord } from '../output/command-hints.ts';
+import { warn } from '../output/output.ts';
 import { type AddOptions, parseColumns, parseColumnValues, parseDifferences } from './feed-options.ts';
 
 const SERIES_SHOWN = 20;

@@ -8,17 +8,17 @@ import { existsSync } from 'node:fs';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { OPEN_END_MS } from '../../operations/subscriptions.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
 import { readInvitation } from '../../sharing/listings/invitation.ts';
 import { linkOf } from '../../sharing/listings/link.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { addResult, formatMs, printMessage, setExitCode, warn, warnIgnored } from '../output.ts';
+import { withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, formatMs, printMessage, setExitCode, warn, warnIgnored } from '../output/output.ts';
 import { limitLines, printInvitation } from '../shares/share-output.ts';
 import { type AcceptingOptions, acceptListing } from '../subscriptions/listing-consent.ts';
 import { parseLimits, subscribe } from '../subscriptions/subscription-actions.ts';
-import { withMember } from '../unlock.ts';
 import { printMachines } from './fleet-output.ts';
 
 interface AddOptions extends AcceptingOptions, Partial<Record<'budget' | 'from' | 'until', string>> {

@@ -4,7 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
 

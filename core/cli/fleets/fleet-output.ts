@@ -11,8 +11,8 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
 import type { TemplateColumn } from '../../sharing/listings/template.ts';
 import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
-import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output.ts';
-import { describeSum } from '../price-text.ts';
+import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output/output.ts';
+import { describeSum } from '../output/price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
 const NAMES_SHOWN = 5;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { confirmClock, jumpedDaysIn } from '../../services/hosting/clock-jumps.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 
 interface ClockOptions {
   readonly home: string;

@@ -10,12 +10,12 @@ import { storageQuorum } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { changeProxies } from '../../services/operator/changes/proxies.ts';
 import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/proxy/creation.ts';
-import { retiredProxies } from '../../sharing/network-proxies.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import { retiredProxies } from '../../sharing/network/network-proxies.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { waitForServices } from '../network/network-file-actions.ts';
-import { addResult, print, printFields } from '../output.ts';
-import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print, printFields } from '../output/output.ts';
 import { parseReach, type ReachOptions } from './reach-options.ts';
 
 /** Creates the home of a new storage node. */

@@ -3,7 +3,7 @@
  * A storage node, called a *proxy* in the code, stores encrypted datasets and delivers them to buyers.
  */
 import { Command } from 'commander';
-import { bucketOptions } from '../bucket-options.ts';
+import { bucketOptions } from '../input/bucket-options.ts';
 import { metricsOption } from './metrics-option.ts';
 
 const actions = () => import('./proxy-actions.ts');

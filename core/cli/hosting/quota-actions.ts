@@ -4,8 +4,8 @@
  */
 import { quotaBytes } from '../../operations/unattended.ts';
 import { changeQuotas } from '../../services/hosting/quotas.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addResult, printFields, printMessage } from '../output.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addResult, printFields, printMessage } from '../output/output.ts';
 
 const units: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
 

@@ -1,6 +1,6 @@
 /** Reads a service's public host and certificate from a command's options. */
 import { resolve } from 'node:path';
-import { argumentInvalid } from '../arguments.ts';
+import { argumentInvalid } from '../input/arguments.ts';
 
 export interface ReachOptions {
   readonly host?: string;

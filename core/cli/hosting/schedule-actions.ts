@@ -19,11 +19,11 @@ import { readServiceDescription } from '../../services/hosting/service-descripti
 import { copyLongestLedger } from '../../services/launch/longest-ledger.ts';
 import type { Running } from '../../services/launch/service-home.ts';
 import type { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { iso } from '../formats.ts';
-import { addResult, print, printFields, printMessage, warn } from '../output.ts';
-import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../homes/unlock.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { iso } from '../output/formats.ts';
+import { addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 
 interface SetOptions extends HomeOptions {
   readonly folder?: string;

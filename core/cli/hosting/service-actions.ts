@@ -14,14 +14,14 @@ import { readServiceDescription } from '../../services/hosting/service-descripti
 import { type Running, startService } from '../../services/launch/service-home.ts';
 import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
-import { applicationUnknown, reasonSchema } from '../../sharing/pkg-messages.ts';
-import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import { applicationUnknown, reasonSchema } from '../../sharing/messages/pkg-messages.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
+import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
+import { roleArgument, roleLabel } from '../input/role-names.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
-import { roleArgument, roleLabel } from '../role-names.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output/output.ts';
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
-import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 
 /**

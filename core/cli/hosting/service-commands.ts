@@ -5,7 +5,7 @@
  */
 
 import { Command } from 'commander';
-import { alsoUnder } from '../command-names.ts';
+import { alsoUnder } from '../help/command-names.ts';
 import { metricsOption } from './metrics-option.ts';
 import { proxyCommand } from './proxy-commands.ts';
 

@@ -7,12 +7,12 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type BucketChoice, bucketOf, moveStorage } from '../../services/proxy/storage.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { readBucketAccess } from '../bucket-credentials.ts';
-import type { BucketOptions } from '../bucket-options.ts';
-import { addResult, printFields, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
+import { type HomeOptions, lockOf } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { readBucketAccess } from '../input/bucket-credentials.ts';
+import type { BucketOptions } from '../input/bucket-options.ts';
+import { addResult, printFields, printMessage } from '../output/output.ts';
 
 interface StorageOptions extends HomeOptions, BucketOptions {
   readonly endpoint: string;

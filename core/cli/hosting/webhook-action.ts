@@ -8,10 +8,10 @@ import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print, printFields } from '../output.ts';
-import { type HomeOptions, lockOf, secretFrom, withMember } from '../unlock.ts';
+import { type HomeOptions, lockOf, secretFrom, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print, printFields } from '../output/output.ts';
 
 interface WebhookOptions extends HomeOptions {
   readonly urlFd?: string;

@@ -3,7 +3,7 @@
  * Vouchsafe posts to that URL when a problem begins or ends.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function webhookCommand(): Command {
   const webhook = new Command('webhook').description('notify your chat or monitoring service when something stops working or recovers');

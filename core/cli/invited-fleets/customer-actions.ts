@@ -5,12 +5,12 @@
  */
 import { english } from '../../base/sentence.ts';
 import { type CustomerMachineView, type CustomerView, customerName } from '../../operations/invited-fleets.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { addEntries, addResult, print, setExitCode, warn } from '../output.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { addEntries, addResult, print, setExitCode, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 import { withNodeAdmissions } from './node-admissions.ts';
 
 export async function list(typed: string, options: HomeOptions): Promise<void> {

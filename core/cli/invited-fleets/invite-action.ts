@@ -10,16 +10,16 @@ import { licences } from '../../base/licences.ts';
 import { verbatim } from '../../base/sentence.ts';
 import { customerName } from '../../operations/invited-fleets.ts';
 import { type InvitedCustomer, inviteCustomers } from '../../services/member/program/customer-files.ts';
-import { ADMISSION_DAYS_MAX, statedName } from '../../sharing/admission.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../sharing/fleets/limits.ts';
-import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
-import { command, shellWord } from '../command-hints.ts';
+import { ADMISSION_DAYS_MAX, statedName } from '../../sharing/membership/admission.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
+import { withMember } from '../homes/unlock.ts';
+import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { addResult, print, warn } from '../output.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { addResult, print, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
-import { withMember } from '../unlock.ts';
 import { withNodeAdmissions } from './node-admissions.ts';
 
 interface InviteOptions extends ExtrasOptions, Partial<Record<'list' | 'machines' | 'termsFile' | 'days', string>> {

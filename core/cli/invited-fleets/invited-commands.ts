@@ -7,7 +7,7 @@ import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { differenceOption, withoutOption } from '../feeds/feed-commands.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const maker = () => import('./customer-actions.ts');
 const customer = () => import('./supplied-actions.ts');

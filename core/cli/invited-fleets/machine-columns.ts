@@ -9,12 +9,12 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { MatchedColumn } from '../../operations/invited-fleets.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
 import { contentOf, type Template, type TemplateColumn, takeOf } from '../../sharing/listings/template.ts';
 import { parseColumns } from '../feeds/feed-options.ts';
 import { type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
-import { printMessage, warn } from '../output.ts';
-import { canAsk, confirms } from '../questions.ts';
+import { canAsk, confirms } from '../input/questions.ts';
+import { printMessage, warn } from '../output/output.ts';
 
 export type MatchFlags = Omit<MatchOptions, 'source'>;
 

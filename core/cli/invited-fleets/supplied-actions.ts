@@ -5,12 +5,12 @@
  */
 import type { SupplyView } from '../../operations/invited-fleets.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { addEntries, addResult, print, printMessage } from '../output.ts';
-import { confirms } from '../questions.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { confirms } from '../input/questions.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, print, printMessage } from '../output/output.ts';
 import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
 import { printSupply, stopLine } from './supply-output.ts';

@@ -8,8 +8,8 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { Template } from '../../sharing/listings/template.ts';
-import { command, shellWord } from '../command-hints.ts';
-import { print, setExitCode, warn } from '../output.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { print, setExitCode, warn } from '../output/output.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
 

@@ -9,10 +9,10 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
 import type { CadenceView, OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
 import type { FeedPromise } from '../../sharing/listings/coverage.ts';
-import { describeTime } from '../arguments.ts';
-import { coins } from '../formats.ts';
-import { print, warn } from '../output.ts';
-import type { PartyNames } from '../party-names.ts';
+import { describeTime } from '../input/arguments.ts';
+import { coins } from '../output/formats.ts';
+import { print, warn } from '../output/output.ts';
+import type { PartyNames } from '../output/party-names.ts';
 import { describeReadingCheck } from '../requests/reading-check-text.ts';
 import { describeClaim, slotName } from '../trades/trade-text.ts';
 

@@ -12,9 +12,9 @@ import { isNode } from '../../services/company/node-folder.ts';
 import { backlogDocument, backlogWarning } from '../../services/member/data/datasets/restore-backlog.ts';
 import type { RestoreProgress } from '../../services/member/recovery/restore/restore.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
-import { command as commandLine, shellWord } from '../command-hints.ts';
-import { addResult, print, printFields, printMessage, warn } from '../output.ts';
-import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../unlock.ts';
+import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../homes/unlock.ts';
+import { command as commandLine, shellWord } from '../output/command-hints.ts';
+import { addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 
 interface BackupOptions {
   readonly backupPassphraseFd?: string;

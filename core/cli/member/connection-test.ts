@@ -8,8 +8,8 @@ import { AppError } from '../../base/app-error.ts';
 import { english, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
 import { networkFileName } from '../../services/network/folders.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
-import { addResult, warn } from '../output.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
+import { addResult, warn } from '../output/output.ts';
 
 /**
  * Tests the connection before a home is made. With `mustPass`, a problem ends the command.

@@ -3,9 +3,9 @@
  * Fees arise only if the network uses an external blockchain.
  */
 import { formatCoins } from '../../base/coins.ts';
-import { parseCoins } from '../arguments.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { parseCoins } from '../input/arguments.ts';
+import { addResult, print } from '../output/output.ts';
 
 export async function fees(options: HomeOptions & { readonly limit?: string }): Promise<void> {
   const wanted = options.limit === undefined ? undefined : String(parseCoins(options.limit, '--limit'));

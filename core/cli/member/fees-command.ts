@@ -2,7 +2,7 @@
  * Defines `vouchsafe fees`, which shows or changes the highest fee that a member will pay for one transaction on an external blockchain.
  */
 import type { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function addFeesCommand(program: Command): void {
   homeCommand(program, 'fees', 'show or change the most that you pay for one transaction on an external chain')

@@ -10,15 +10,15 @@ import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { describePrivateName } from '../../operations/confirmed-names.ts';
 import { type ActivityView, activityKind } from '../../operations/history.ts';
-import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addEntries, addResult, formatMs, formatSeconds, print } from '../output.ts';
-import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
-import { warnIfStale } from '../stale-index.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, formatMs, formatSeconds, print } from '../output/output.ts';
+import { type PartyNames, partiesOf, partyNames } from '../output/party-names.ts';
+import { warnIfStale } from '../output/stale-index.ts';
 import { printTimeline } from '../trades/timeline-text.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { describeNextStep, stateLabel } from '../trades/trade-text.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 
 interface ListOptions extends HomeOptions {

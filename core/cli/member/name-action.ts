@@ -5,10 +5,10 @@
  */
 import { english } from '../../base/sentence.ts';
 import type { NamingView } from '../../operations/naming.ts';
-import { argumentInvalid } from '../arguments.ts';
 import { findDelegateNumber } from '../delegates/delegate-actions.ts';
-import { addResult, print, printFields, printMessage } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addResult, print, printFields, printMessage } from '../output/output.ts';
 import { ownPseudonym } from './person-actions.ts';
 
 interface NameOptions extends HomeOptions {

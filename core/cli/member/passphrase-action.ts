@@ -4,10 +4,10 @@
  */
 import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { changePassphrase } from '../../services/backup/passphrase-change.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addResult, print, printMessage } from '../output.ts';
-import { passphraseFileVariable } from '../shared-options.ts';
-import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { passphraseFileVariable } from '../input/shared-options.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 
 interface ChangeOptions extends HomeOptions {
   readonly newPassphraseFd?: string;

@@ -16,19 +16,19 @@ import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
 import { delegateCannot } from '../../services/member/home/delegation.ts';
 import { identityDocument } from '../../services/member/home/person-home.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { ENROLMENT_BATCH } from '../../sharing/enrolment.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
 import { makerCode } from '../../sharing/fleets/invitation.ts';
-import { type JoiningFile, readJoiningFile } from '../../sharing/joining-file.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
-import { applicantSchema } from '../../sharing/pkg-messages.ts';
-import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
-import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
-import { command as commandLine } from '../command-hints.ts';
-import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
-import { type Ask, askingOthers } from '../partial-results.ts';
-import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../role-names.ts';
-import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
+import { ENROLMENT_BATCH } from '../../sharing/membership/enrolment.ts';
+import { type JoiningFile, readJoiningFile } from '../../sharing/membership/joining-file.ts';
+import { applicantSchema } from '../../sharing/messages/pkg-messages.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
+import { isSameCode, signerCode } from '../../sharing/network/signer-code.ts';
+import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
+import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../input/arguments.ts';
+import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
+import { command as commandLine } from '../output/command-hints.ts';
+import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output/output.ts';
+import { type Ask, askingOthers } from '../output/partial-results.ts';
 import { testBeforeJoining } from './connection-test.ts';
 
 interface ApplicantOptions {
@@ -65,7 +65,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
   const { createMemberHome, unlockMemberHome, unlockUnfinishedHome, withLatestNetwork } = await import(
-    '../../services/member/home/participant-home.ts'
+    '../../services/member/home/home-opening.ts'
   );
   const created = (await unlockUnfinishedHome(joining)) ?? (await createMemberHome(joining)).openHome;
   await created.close();

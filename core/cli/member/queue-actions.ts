@@ -4,9 +4,9 @@
  */
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { command } from '../command-hints.ts';
-import { addEntries, addResult, formatMs, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, formatMs, print } from '../output/output.ts';
 
 export async function listQueue(options: HomeOptions): Promise<void> {
   const entries = await withMember(options, (call) => call('queue.list', {}));

@@ -4,11 +4,11 @@
  */
 import { resolve } from 'node:path';
 import { runMember } from '../../services/member/program/run/server.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
-import { printEvent, printLog } from '../output.ts';
+import { printEvent, printLog } from '../output/output.ts';
 import { stopSignals } from '../stop-signals.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
 
 /** Runs a member's program until a signal arrives. */
 export async function run(options: HomeOptions & MetricsOptions): Promise<void> {

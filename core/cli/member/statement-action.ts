@@ -8,13 +8,13 @@ import { isFree, roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { ownSheet, reasonForDebt } from '../../operations/statement-sheets.ts';
 import type { OwnMonth } from '../../operations/statements.ts';
-import { isZeroMoney } from '../../sharing/rates.ts';
-import { monthPattern } from '../../sharing/settlement.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addEntries, formatSeconds, print } from '../output.ts';
-import { PartyNames } from '../party-names.ts';
-import { checkOutOption, describeAmount, saveSheet } from '../statement-output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { isZeroMoney } from '../../sharing/accounting/rates.ts';
+import { monthPattern } from '../../sharing/accounting/settlement.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addEntries, formatSeconds, print } from '../output/output.ts';
+import { PartyNames } from '../output/party-names.ts';
+import { checkOutOption, describeAmount, saveSheet } from '../output/statement-output.ts';
 
 export async function statement(month: string | undefined, options: HomeOptions & { readonly out?: string }): Promise<void> {
   if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('write a month as 2026-03');

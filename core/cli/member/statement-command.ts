@@ -1,6 +1,6 @@
 /** Defines `vouchsafe statement`, which shows and saves a member's monthly statements. */
 import type { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function addStatementCommand(program: Command): void {
   homeCommand(program, 'statement', 'show what you earned and spent in each month, or list the trades of one month, in coins and money')

@@ -6,12 +6,12 @@
 import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../operations/connection.ts';
 import { needsAttention } from '../../operations/reconciliation.ts';
-import { command } from '../command-hints.ts';
-import { describeHealth } from '../health-text.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
-import { addResult, formatMs, formatSeconds, print, printFields } from '../output.ts';
+import { command } from '../output/command-hints.ts';
+import { describeHealth } from '../output/health-text.ts';
+import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
 
 const chainLabels = {

@@ -11,12 +11,12 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../operations/viewer.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
-import { iso } from '../formats.ts';
-import { addResult, alignedRows, print, printFields, warn } from '../output.ts';
-import { periodState } from '../price-text.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../input/arguments.ts';
+import { iso } from '../output/formats.ts';
+import { addResult, alignedRows, print, printFields, warn } from '../output/output.ts';
+import { periodState } from '../output/price-text.ts';
 
 interface ViewOptions extends HomeOptions {
   readonly series?: readonly string[];

@@ -3,7 +3,7 @@
  * It prints statistics and rows for a time range of a member's data, or exports them to a file.
  */
 import { Argument, type Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function addViewCommand(program: Command): void {
   homeCommand(program, 'view', 'show the statistics and rows of your data for any time, or export them')

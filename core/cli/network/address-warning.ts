@@ -4,8 +4,8 @@
  */
 import { english } from '../../base/sentence.ts';
 import { networkIn } from '../../services/network/renewal.ts';
-import { addressWarning } from '../../sharing/address-warning.ts';
-import { warn } from '../output.ts';
+import { addressWarning } from '../../sharing/network/address-warning.ts';
+import { warn } from '../output/output.ts';
 
 export async function warnOfAddress(home: string): Promise<void> {
   const { pkg, proxies } = (await networkIn(home)).network;

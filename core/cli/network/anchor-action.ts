@@ -7,10 +7,10 @@ import { english } from '../../base/sentence.ts';
 import type { VerificationView } from '../../operations/network.ts';
 import { serviceAnchors, serviceHomesIn } from '../../services/network/service-anchors.ts';
 import { hasStopped } from '../../services/network/verification-view.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addEntries, print, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf, withMember } from '../unlock.ts';
+import { type HomeOptions, lockOf, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, print, printMessage } from '../output/output.ts';
 
 interface AnchorOptions extends HomeOptions {
   readonly reset?: boolean;

@@ -7,8 +7,8 @@ import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
 import { networkIn } from '../../services/network/renewal.ts';
-import { addResult, print, printMessage } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 import { waitForServices } from './network-file-actions.ts';
 import { withOperator } from './with-operator.ts';
 

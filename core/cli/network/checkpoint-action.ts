@@ -5,9 +5,9 @@
  */
 import { english } from '../../base/sentence.ts';
 import { networkIn } from '../../services/network/renewal.ts';
-import { command } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 import { waitForServices } from './network-file-actions.ts';
 import { withOperator } from './with-operator.ts';
 

@@ -4,8 +4,8 @@
  */
 import { english } from '../../base/sentence.ts';
 import type { NetworkHealth, OutsideReach } from '../../operations/network-health.ts';
-import { addResult, formatMs, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { addResult, formatMs, print } from '../output/output.ts';
 import { withOperator } from './with-operator.ts';
 
 const tradingLabels = {

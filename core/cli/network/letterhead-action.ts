@@ -4,9 +4,9 @@
  */
 import { typedHex } from '../../base/typed-text.ts';
 import { addressLengthMax, closingLengthMax, letterheadChange } from '../../operations/statements.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addResult, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addResult, print } from '../output/output.ts';
 import { withOperator } from './with-operator.ts';
 
 interface LetterheadOptions extends HomeOptions {

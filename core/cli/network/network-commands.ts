@@ -6,10 +6,10 @@
 
 import { Command } from 'commander';
 import { networkDefaults } from '../../base/defaults.ts';
-import { ignoredOption } from '../help.ts';
-import { homeCommand } from '../home-command.ts';
+import { ignoredOption } from '../help/help.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
-import { homeVariableOnlyIf } from '../shared-options.ts';
+import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { validatorsCommand } from './validator-list-commands.ts';
 
 const actions = () => import('./network-actions.ts');

@@ -5,10 +5,10 @@
  */
 import { changeNodes, listNodes } from '../../services/operator/changes/chain-node-change.ts';
 import { servicesBehind } from '../../services/operator/changes/proxies.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { wholeNumber } from '../arguments.ts';
-import { addResult, print, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
+import { type HomeOptions, lockOf } from '../homes/unlock.ts';
+import { wholeNumber } from '../input/arguments.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 
 interface NodeOptions extends HomeOptions {
   readonly add?: readonly string[];

@@ -6,10 +6,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readNumber } from '../../dataset/typed/numbers.ts';
 import { networkIn, renewedNetwork } from '../../services/network/renewal.ts';
-import { currencyCode, dayText, type RateChange, type Rates, rateFrom } from '../../sharing/rates.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addResult, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { currencyCode, dayText, type RateChange, type Rates, rateFrom } from '../../sharing/accounting/rates.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addResult, print } from '../output/output.ts';
 import { waitForServices } from './network-file-actions.ts';
 import { withOperator } from './with-operator.ts';
 

@@ -7,10 +7,10 @@ import { resolve } from 'node:path';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
-import { command } from '../command-hints.ts';
-import { isoOrNull } from '../formats.ts';
-import { addResult, print, printFields, printMessage } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { isoOrNull } from '../output/formats.ts';
+import { addResult, print, printFields, printMessage } from '../output/output.ts';
 
 interface ReconcileOptions extends HomeOptions {
   readonly accept?: string;

@@ -8,11 +8,11 @@ import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
 import { settlementSheet } from '../../operations/statement-sheets.ts';
 import type { SettledMonthView } from '../../operations/statements.ts';
-import { monthPattern, noteLengthMax } from '../../sharing/settlement.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addEntries, print } from '../output.ts';
-import { checkOutOption, saveSheet } from '../statement-output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { monthPattern, noteLengthMax } from '../../sharing/accounting/settlement.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addEntries, print } from '../output/output.ts';
+import { checkOutOption, saveSheet } from '../output/statement-output.ts';
 import { withOperator } from './with-operator.ts';
 
 interface SettlementOptions extends HomeOptions {

@@ -3,8 +3,8 @@
  * Members normally receive updates automatically, and need this command if the network has moved and its old address does not answer.
  */
 import { resolve } from 'node:path';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { addResult, print } from '../output/output.ts';
 
 export async function use(file: string, options: HomeOptions): Promise<void> {
   const { name, serial, addresses } = await withMember(options, (call) => call('network.useFile', { path: resolve(file) }));

@@ -8,10 +8,10 @@ import { english } from '../../base/sentence.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import type { MemberState } from '../../services/network/validator-survey.ts';
-import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, print, printMessage, warn } from '../output/output.ts';
 import { withOperator } from './with-operator.ts';
 
 type SingleChange = Extract<ValidatorChange, { kind: 'add' | 'remove' | 'replace' }>;

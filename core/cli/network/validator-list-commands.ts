@@ -3,7 +3,7 @@
  * blockchain and vote, in groups, on new blocks.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./validator-list-actions.ts');
 

@@ -4,15 +4,15 @@
  * The check relies on the chain's genesis document, and on the network file's checkpoint if one is given.
  */
 
-import { BlockClient } from '../../adapters/chain/block-client.ts';
-import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { BlockClient } from '../../adapters/chain/validators/block-client.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { say } from '../../base/sentence.ts';
 import { verifyBlock } from '../../services/network/block-verification.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { addResult, formatSeconds, print, printFields } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 
 /** Verifies and prints a block's certificate. */

@@ -6,8 +6,8 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../operations/operator.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
 import { openOperatorProgram } from '../../services/operator/program.ts';
-import { printMessage } from '../output.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
+import { type HomeOptions, lockOf } from '../homes/unlock.ts';
+import { printMessage } from '../output/output.ts';
 
 type Call = <Name extends OperatorOperation, Progress = ProgressView>(
   name: Name,

@@ -4,9 +4,9 @@
  * forge a proof. The command proposes a ceremony, to which each company's server (its *node*) then contributes, or cancels one.
  */
 import { printedSteps } from '../authorities/ceremony-actions.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { addResult, print } from '../output/output.ts';
 import { followPlan, noPlan } from './plan-actions.ts';
 
 interface CeremonyOptions extends HomeOptions {

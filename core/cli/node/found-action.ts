@@ -6,9 +6,9 @@
 import { join } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { foundingStep } from '../../sharing/nodes/founding-progress.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print, printMessage } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 import { progressPrinter } from './plan-actions.ts';
 
 interface FoundOptions extends HomeOptions {

@@ -3,7 +3,7 @@
  * Each of them first starts a *node*, its server for the network, and one company then runs this command with the others' addresses.
  */
 import type { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function addFoundCommand(node: Command): void {
   homeCommand(node, 'found', 'found a network with other companies; each approves once', { home: "your node's folder" })

@@ -11,18 +11,18 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import { verbatim } from '../../base/sentence.ts';
 import type { IssuedAdmissionView } from '../../operations/admissions.ts';
 import { networkIn } from '../../services/network/renewal.ts';
-import { ADMISSION_DAYS_MAX } from '../../sharing/admission.ts';
-import { needsHandOver } from '../../sharing/admission-messages.ts';
-import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
-import { invitationFileName, readJoiningFile } from '../../sharing/joining-file.ts';
-import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
-import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { coins } from '../formats.ts';
+import { ADMISSION_DAYS_MAX } from '../../sharing/membership/admission.ts';
+import { needsHandOver } from '../../sharing/membership/admission-messages.ts';
+import { admissionIdOf, admissionKeyOf } from '../../sharing/membership/admission-proof.ts';
+import { invitationFileName, readJoiningFile } from '../../sharing/membership/joining-file.ts';
+import { type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, formatMs, print, warn } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { coins } from '../output/formats.ts';
+import { addEntries, addResult, formatMs, print, warn } from '../output/output.ts';
 
 interface InviteOptions extends HomeOptions, Partial<Record<'for' | 'list' | 'coins' | 'sender', string>> {
   readonly out: string;

@@ -4,7 +4,7 @@
  */
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./invite-actions.ts');
 

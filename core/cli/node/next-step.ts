@@ -7,7 +7,7 @@ import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
 import { isFounded, type NodeSettings } from '../../services/company/node-folder.ts';
 import { frontListenOf } from '../../services/company/node-place.ts';
-import { command, shellWord } from '../command-hints.ts';
+import { command, shellWord } from '../output/command-hints.ts';
 
 export function nextStep(membership: NodeStatusView['membership'], address: string, home: string): string[] {
   const steps = {

@@ -3,7 +3,7 @@
  * data, and an *authority*, which admits members and issues their keys. These parts are called *roles*, and run as separate processes.
  */
 import { Command, Option } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { addFoundCommand } from './found-command.ts';
 import { addInviteCommands } from './invite-commands.ts';

@@ -7,10 +7,10 @@ import { english, type LocalizedText } from '../../base/sentence.ts';
 import { isAloneIn, readNode } from '../../services/company/node-folder.ts';
 import type { FoundingProgress } from '../../sharing/nodes/founding-progress.ts';
 import { type PlanProgress, planStep } from '../../sharing/nodes/plan-progress.ts';
+import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, print, printMessage } from '../output.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
 import { firewallLines } from './next-step.ts';
 import { type EndpointFlags, parseEndpoints } from './up-action.ts';
 

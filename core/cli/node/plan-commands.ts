@@ -4,7 +4,7 @@
  * Most of them propose a *plan*, which the nodes carry out once enough companies have approved it.
  */
 import { type Command, Option } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const handOverHelp = 'confirm that control of the network passes permanently from its only operator to the authorities';
 

@@ -4,12 +4,12 @@
  * An *auditor* is an outsider who gets an access file for this purpose.
  */
 import { resolve } from 'node:path';
-import { AUDITOR_DAYS_MAX, type Auditor } from '../../sharing/auditors.ts';
-import { argumentInvalid, hexArgument, statedNameArgument, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import { AUDITOR_DAYS_MAX, type Auditor } from '../../sharing/chain/auditors.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { argumentInvalid, hexArgument, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, formatMs, print } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, formatMs, print } from '../output/output.ts';
 
 export async function closeChain(options: HomeOptions & { readonly lockOutOlderMembers?: boolean }): Promise<void> {
   await withOperator(options, async (call) => {

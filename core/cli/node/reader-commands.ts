@@ -3,7 +3,7 @@
  * A *closed* chain can be read only by members, services, and the auditors to whom an operator has given an access file.
  */
 import type { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./reader-actions.ts');
 const own = { home: "your node's folder" };

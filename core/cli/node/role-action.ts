@@ -11,8 +11,8 @@ import { Link } from '../../services/hosting/link.ts';
 import { launchSchema, type RoleLaunch } from '../../services/node-runtime/roles/context.ts';
 import { startRole } from '../../services/node-runtime/roles/role.ts';
 import type { Stoppable } from '../../services/scheduler/supervised-service.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { printEvent, printLog, warn } from '../output.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { printEvent, printLog, warn } from '../output/output.ts';
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 import { runUntilStopped } from './until-stopped.ts';
 

@@ -4,11 +4,11 @@
  */
 import { english } from '../../base/sentence.ts';
 import { type CompanyStatus, type DiskForecast, diskOutlook, shownState } from '../../operations/node-status.ts';
-import { command } from '../command-hints.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
 import { healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addResult, alignedRows, print, printFields } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, alignedRows, print, printFields } from '../output/output.ts';
 import { nextStep } from './next-step.ts';
 
 const switchOffLabels = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Yes, for good.' };

@@ -16,13 +16,13 @@ import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
 import { type ListingBuyerView, type PricedView, refusalEffect } from '../../operations/listings.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { whileOnline } from '../../sharing/chain/while-online.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
-import { whileOnline } from '../../sharing/while-online.ts';
-import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../arguments.ts';
-import { command } from '../command-hints.ts';
 import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../input/arguments.ts';
 import {
   describeDeadline,
   describeHours,
@@ -33,11 +33,11 @@ import {
   printPromises,
   printTrackRecord,
 } from '../listings/listing-text.ts';
-import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
-import { type PartyNames, partyNames } from '../party-names.ts';
-import { printProgress } from '../progress.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, print, printMessage, warn } from '../output/output.ts';
+import { type PartyNames, partyNames } from '../output/party-names.ts';
+import { printProgress } from '../output/progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
 

@@ -4,9 +4,9 @@
  */
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
-import { alsoUnder } from '../command-names.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { homeCommand } from '../home-command.ts';
+import { alsoUnder } from '../help/command-names.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./catalogue-actions.ts');
 

@@ -5,8 +5,8 @@
 
 import { Command } from 'commander';
 import { requestDefaults } from '../../base/defaults.ts';
-import { ignoredOption } from '../help.ts';
-import { homeCommand } from '../home-command.ts';
+import { ignoredOption } from '../help/help.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { purchaseCommand } from '../trades/purchase-commands.ts';
 
 const own = () => import('./request-actions.ts');

@@ -8,19 +8,19 @@ import { isAppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { RequestOf } from '../../operations/table.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
-import type { Requirement } from '../../proofs/conditions/words.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, describeTime, id32 } from '../arguments.ts';
-import { command } from '../command-hints.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, describeTime, id32 } from '../input/arguments.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
-import { addEntries, addResult, print, printMessage, setExitCode } from '../output.ts';
-import { printProgress } from '../progress.ts';
+import { command } from '../output/command-hints.ts';
+import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
+import { printProgress } from '../output/progress.ts';
 import { trialFields } from '../trades/trade-fields.ts';
 import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import {
   type ConditionOptions,

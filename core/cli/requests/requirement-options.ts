@@ -9,9 +9,10 @@ import { english } from '../../base/sentence.ts';
 import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
 import { LARGE_ROWS, provingAsked } from '../../proofs/conditions/proving-time.ts';
+import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../../proofs/conditions/requirement.ts';
 import { numberSlot, timeSlot } from '../../proofs/conditions/simple-slots.ts';
-import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../../proofs/conditions/words.ts';
 import { readFirstRequirement } from '../../version-1/index.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
 import {
   argumentInvalid,
   describeTime,
@@ -21,10 +22,9 @@ import {
   parseCoins,
   timeArgument,
   wholeNumber,
-} from '../arguments.ts';
-import { printMessage, warn, warnIgnored } from '../output.ts';
+} from '../input/arguments.ts';
+import { printMessage, warn, warnIgnored } from '../output/output.ts';
 import { describeClaim, slotName } from '../trades/trade-text.ts';
-import type { HomeOptions } from '../unlock.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 
 /** Options that describe a requirement for one column. */

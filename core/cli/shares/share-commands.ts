@@ -5,7 +5,7 @@
  */
 import { Command, Option } from 'commander';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 
 const owner = () => import('./share-actions.ts');

@@ -10,10 +10,10 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { describeConfirmedName } from '../../operations/confirmed-names.ts';
 import { shownObstacle } from '../../operations/share-obstacle.ts';
 import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareView } from '../../operations/shares.ts';
-import { describeTime } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { coins } from '../formats.ts';
-import { print } from '../output.ts';
+import { describeTime } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { coins } from '../output/formats.ts';
+import { print } from '../output/output.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 
 type SharedData = Pick<SharePlanView, 'kind' | 'title' | 'price' | 'periodSeconds' | 'fromMs' | 'untilMs' | 'readers'>;

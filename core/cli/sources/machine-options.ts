@@ -9,12 +9,12 @@ import { isAppError } from '../../base/app-error.ts';
 import type { CertificateView, ConnectionView, MachineAccess } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, timeArgument } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { warn } from '../output.ts';
-import { confirms } from '../questions.ts';
-import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../homes/unlock.ts';
+import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { confirms } from '../input/questions.ts';
+import { command } from '../output/command-hints.ts';
+import { warn } from '../output/output.ts';
 
 export interface MachineOptions extends HomeOptions {
   readonly user?: string;

@@ -4,10 +4,10 @@
  * `source reset` starts a series again, and `source continue` fills a series from another after its sensor has moved.
  */
 import type { SourceView } from '../../operations/sources.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { shellWord } from '../command-hints.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { shellWord } from '../output/command-hints.ts';
+import { addResult, print } from '../output/output.ts';
 import { printTrouble, sourceFields } from './source-output.ts';
 
 interface AnswerOptions extends HomeOptions {

@@ -9,12 +9,12 @@ import { english } from '../../base/sentence.ts';
 import { hasWildcard, ruleToEdit, withRule } from '../../dataset/readings/rule-list.ts';
 import type { PreviewView, RuleView } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { shellWord } from '../command-hints.ts';
-import { iso } from '../formats.ts';
-import { addResult, print, warn } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { shellWord } from '../output/command-hints.ts';
+import { iso } from '../output/formats.ts';
+import { addResult, print, warn } from '../output/output.ts';
 import { withConnection } from './machine-options.ts';
 import { ruleText } from './source-output.ts';
 

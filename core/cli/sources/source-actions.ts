@@ -7,12 +7,12 @@ import { kindAt } from '../../adapters/sources/kinds.ts';
 import { english } from '../../base/sentence.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { command, shellWord } from '../command-hints.ts';
-import { isoOrNull } from '../formats.ts';
-import { describeHealth } from '../health-text.ts';
-import { addEntries, addResult, print, printFields } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { isoOrNull } from '../output/formats.ts';
+import { describeHealth } from '../output/health-text.ts';
+import { addEntries, addResult, print, printFields } from '../output/output.ts';
 import {
   type ChoiceOptions,
   isUrl,

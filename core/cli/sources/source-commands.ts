@@ -6,7 +6,7 @@ import { Argument, Command, Option } from 'commander';
 import { sourceDefaults } from '../../base/defaults.ts';
 import { listChoices } from '../../base/list-choices.ts';
 import { addSourceImportCommand } from '../feeds/feed-commands.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./source-actions.ts');
 const machineActions = () => import('./machine-actions.ts');

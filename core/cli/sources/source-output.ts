@@ -7,9 +7,9 @@ import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../operations/machines.ts';
 import type { ProblemView, SourceView } from '../../operations/sources.ts';
-import { command, shellWord } from '../command-hints.ts';
-import { iso } from '../formats.ts';
-import { print, warn } from '../output.ts';
+import { command, shellWord } from '../output/command-hints.ts';
+import { iso } from '../output/formats.ts';
+import { print, warn } from '../output/output.ts';
 
 const PROBLEMS_PRINTED = 3;
 const GAPS_PRINTED = 10;

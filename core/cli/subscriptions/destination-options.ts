@@ -3,7 +3,7 @@
  * usually a Delta Lake table in a folder or an S3 bucket. The `subscription`, `fleet` and `share accept` commands share these options.
  */
 import type { Command } from 'commander';
-import { bucketOptions } from '../bucket-options.ts';
+import { bucketOptions } from '../input/bucket-options.ts';
 
 export function destinationOptions(command: Command): Command {
   command

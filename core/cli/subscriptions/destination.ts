@@ -4,9 +4,9 @@
  */
 import { resolve } from 'node:path';
 import { type AskedAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
-import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { readBucketAccess } from '../bucket-credentials.ts';
-import type { BucketOptions } from '../bucket-options.ts';
+import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
+import { readBucketAccess } from '../input/bucket-credentials.ts';
+import type { BucketOptions } from '../input/bucket-options.ts';
 
 export const keepDaysWarning = 'Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.';
 

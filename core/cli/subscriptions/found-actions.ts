@@ -7,11 +7,11 @@
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { FoundSubscriptionView } from '../../operations/subscriptions.ts';
-import { describeTime } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { coins, iso } from '../formats.ts';
-import { addEntries, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { describeTime } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { coins, iso } from '../output/formats.ts';
+import { addEntries, print } from '../output/output.ts';
 
 type FoundOptions = HomeOptions & { readonly link?: string };
 

@@ -5,14 +5,14 @@
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { hexArgument, parseCoins } from '../arguments.ts';
-import { coins } from '../formats.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { hexArgument, parseCoins } from '../input/arguments.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
-import { printMessage } from '../output.ts';
-import { partyNames } from '../party-names.ts';
+import { coins } from '../output/formats.ts';
+import { printMessage } from '../output/output.ts';
+import { partyNames } from '../output/party-names.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
-import type { HomeOptions } from '../unlock.ts';
 
 export interface AcceptingOptions extends HomeOptions {
   readonly terms?: string;

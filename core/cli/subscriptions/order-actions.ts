@@ -6,15 +6,15 @@
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { OrderView } from '../../operations/listings.ts';
-import { id32, wholeNumber } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { coins } from '../formats.ts';
-import { addEntries, addResult, print, warn } from '../output.ts';
-import { type PartyNames, partyNames } from '../party-names.ts';
-import { printProgress } from '../progress.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { id32, wholeNumber } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { coins } from '../output/formats.ts';
+import { addEntries, addResult, print, warn } from '../output/output.ts';
+import { type PartyNames, partyNames } from '../output/party-names.ts';
+import { printProgress } from '../output/progress.ts';
 import { purchaseFields } from '../trades/trade-fields.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
 
 function printOrder(

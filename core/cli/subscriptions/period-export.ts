@@ -6,9 +6,9 @@ import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import type { ResponseOf } from '../../operations/table.ts';
-import { endArgument, timeArgument } from '../arguments.ts';
-import { addResult, printFields, warn } from '../output.ts';
-import type { HomeOptions } from '../unlock.ts';
+import type { HomeOptions } from '../homes/unlock.ts';
+import { endArgument, timeArgument } from '../input/arguments.ts';
+import { addResult, printFields, warn } from '../output/output.ts';
 
 export type ExportOptions = HomeOptions & { from?: string; until?: string; decimalComma?: boolean };
 

@@ -4,7 +4,7 @@
  */
 
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { destinationOptions } from './destination-options.ts';
 
 const actions = () => import('./subscription-actions.ts');

@@ -5,8 +5,8 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { SubscriptionView } from '../../operations/subscriptions.ts';
-import { command } from '../command-hints.ts';
-import { coins } from '../formats.ts';
+import { command } from '../output/command-hints.ts';
+import { coins } from '../output/formats.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 import { describeClaim, slotName } from '../trades/trade-text.ts';
 

@@ -7,9 +7,9 @@
 import type { OfferView } from '../../operations/offers.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
-import { offerIdArgument } from '../arguments.ts';
-import { addResult, print } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { offerIdArgument } from '../input/arguments.ts';
+import { addResult, print } from '../output/output.ts';
 import * as version1 from '../version-1/commands.ts';
 import { offerFields, purchaseFields } from './trade-fields.ts';
 import { notNeeded } from './trade-text.ts';

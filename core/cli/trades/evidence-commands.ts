@@ -3,7 +3,7 @@
  * The owner or buyer saves it, and an outsider such as an auditor can verify it offline.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function evidenceCommand(): Command {
   const evidence = new Command('evidence').description('prove a trade to somebody outside the network, such as an auditor');

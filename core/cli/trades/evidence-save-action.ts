@@ -5,9 +5,9 @@
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { dataNotInHome } from '../../sharing/evidence/refusals.ts';
-import { offerIdArgument } from '../arguments.ts';
-import { addResult, print, printMessage } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { offerIdArgument } from '../input/arguments.ts';
+import { addResult, print, printMessage } from '../output/output.ts';
 
 export function save(
   offer: string,

@@ -12,7 +12,7 @@ import { english, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import type { EvidenceView } from '../../operations/evidence.ts';
 import { describeConditions } from '../../sharing/evidence/report.ts';
-import { addResult, alignedRows, formatSeconds, print, printFields, printToTerminal, setExitCode } from '../output.ts';
+import { addResult, alignedRows, formatSeconds, print, printFields, printToTerminal, setExitCode } from '../output/output.ts';
 
 export async function verify(file: string, options: { readonly network: string; readonly saveData?: string }): Promise<void> {
   const savedData = options.saveData ?? null;

@@ -8,8 +8,8 @@ import { decimalText } from '../../dataset/table/facts.ts';
 import type { StatedView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
-import type { Requirement, RequirementSlot } from '../../proofs/conditions/words.ts';
-import { describePrecision } from '../precision-text.ts';
+import type { Requirement, RequirementSlot } from '../../proofs/conditions/requirement.ts';
+import { describePrecision } from '../output/precision-text.ts';
 import { describeClaim } from './trade-text.ts';
 
 /**

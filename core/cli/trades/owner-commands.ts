@@ -6,8 +6,8 @@
 import { Command, Option } from 'commander';
 import { datasetCommand } from '../datasets/dataset-commands.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { ignoredOption } from '../help.ts';
-import { homeCommand } from '../home-command.ts';
+import { ignoredOption } from '../help/help.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { addProtectionCommand } from './protection-command.ts';
 
 const offerActions = () => import('./offer-actions.ts');

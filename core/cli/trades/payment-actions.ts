@@ -6,11 +6,11 @@
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { periodText } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid } from '../arguments.ts';
-import { addEntries, formatSeconds, print } from '../output.ts';
-import { partiesOf, partyNames } from '../party-names.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { addEntries, formatSeconds, print } from '../output/output.ts';
+import { partiesOf, partyNames } from '../output/party-names.ts';
 import { partyNameFields } from './trade-fields.ts';
 
 const withCoinUnit = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;

@@ -8,12 +8,12 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { offerIdArgument } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, alignedRows, print } from '../output.ts';
-import { describePrecision } from '../precision-text.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { offerIdArgument } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, alignedRows, print } from '../output/output.ts';
+import { describePrecision } from '../output/precision-text.ts';
 
 type Runs = NonNullable<PreviewView['columns'][number]['runs']>;
 

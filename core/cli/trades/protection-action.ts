@@ -8,10 +8,10 @@ import { english } from '../../base/sentence.ts';
 import type { BlockProofView } from '../../operations/operator-views.ts';
 import type { ProtectionStep, ProtectionView, TradeRef } from '../../operations/protection.ts';
 import type { RoleName } from '../../operations/shapes.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { offerIdArgument } from '../arguments.ts';
-import { addResult, alignedRows, formatSeconds, print, setExitCode } from '../output.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { type HomeOptions, withMember } from '../homes/unlock.ts';
+import { offerIdArgument } from '../input/arguments.ts';
+import { addResult, alignedRows, formatSeconds, print, setExitCode } from '../output/output.ts';
 import { requirementLine } from './trade-text.ts';
 
 interface CertifiedStep extends ProtectionStep {

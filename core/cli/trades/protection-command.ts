@@ -5,7 +5,7 @@
 
 import type { Command } from 'commander';
 import type { RoleName } from '../../operations/shapes.ts';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 
 export function addProtectionCommand(parent: Command, side: RoleName): void {
   homeCommand(parent, 'protection', 'show how a trade was protected: its proof, its re-encryption and who signed its blocks')

@@ -4,7 +4,7 @@
  */
 
 import { Command } from 'commander';
-import { homeCommand } from '../home-command.ts';
+import { homeCommand } from '../homes/home-command.ts';
 import { addProtectionCommand } from './protection-command.ts';
 
 const purchaseActions = () => import('./purchase-actions.ts');

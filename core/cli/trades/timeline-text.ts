@@ -1,5 +1,5 @@
 /** Prints the recorded events of an offer. */
-import { addResult, print } from '../output.ts';
+import { addResult, print } from '../output/output.ts';
 
 export function printTimeline(timeline: readonly { event: string; blockNumber: number; transactionHash: string }[]): void {
   addResult('activity', { events: timeline });

@@ -2,8 +2,8 @@
 import { AppError } from '../../base/app-error.ts';
 import type { OfferView } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { askingOthers } from '../partial-results.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { askingOthers } from '../output/partial-results.ts';
 
 /**
  * Passes the home's offers or purchases to `show`. The chain is queried only if `needsChain` is true for at least one record.

@@ -15,13 +15,13 @@ import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
 import { timeOfBound } from '../../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/requirement.ts';
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
-import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
 import type { SaleState } from '../../sharing/trade/market.ts';
 import { stateSentences, type TradeSide } from '../../sharing/trade/turn.ts';
-import { describeTime } from '../arguments.ts';
-import { command } from '../command-hints.ts';
-import { addResult, formatSeconds, print, printMessage } from '../output.ts';
+import { describeTime } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, formatSeconds, print, printMessage } from '../output/output.ts';
 import { checkClause, judgesClause, unjudged } from './trust-text.ts';
 
 /** Reports that a command has nothing to do. This is not a failure. */

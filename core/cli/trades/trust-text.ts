@@ -4,8 +4,8 @@
  */
 
 import type { TradeTrustView } from '../../operations/offers.ts';
-import type { Call } from '../../services/member/work/member.ts';
-import { printMessage } from '../output.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import { printMessage } from '../output/output.ts';
 
 /**
  * Returns part of a sentence that says who checks a sale if the buyer does not confirm it.

@@ -4,8 +4,8 @@
  */
 import type { RoleName } from '../../operations/shapes.ts';
 import type { MarketOfferView } from '../../operations/version-1.ts';
-import { command } from '../command-hints.ts';
-import { formatSeconds } from '../output.ts';
+import { command } from '../output/command-hints.ts';
+import { formatSeconds } from '../output/output.ts';
 
 /**
  * Describes the next step of an offer to the owner or to the buyer, depending on `side`.

@@ -6,8 +6,8 @@ import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { millisecondsOf } from '../../dataset/table/cut-plan.ts';
 import { indexOfFact } from '../../dataset/table/facts.ts';
 import { timeOfBound } from './encoding.ts';
+import type { Requirement } from './requirement.ts';
 import type { KnownColumn } from './trial.ts';
-import type { Requirement } from './words.ts';
 
 export type AskedPeriod = Pick<CutChoice, 'fromMs' | 'latestMs'>;
 

@@ -6,7 +6,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isConverted, isSameUnit, readUnit, sureSpelling } from '../../dataset/units/spelling.ts';
 import { unitInName } from '../../dataset/units/titles.ts';
-import type { RequirementSlot } from './words.ts';
+import type { RequirementSlot } from './requirement.ts';
 
 export interface AskedUnit {
   /** The unit to publish. */

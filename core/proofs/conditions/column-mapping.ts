@@ -7,7 +7,7 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { type Description, describe, descriptionHash } from '../../dataset/table/commitment.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
-import { type Requirement, SLOTS_MAX } from './words.ts';
+import { type Requirement, SLOTS_MAX } from './requirement.ts';
 
 const shape = z.object({
   version: z.literal(2),

@@ -5,7 +5,7 @@
 import type { Column } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
-import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
+import { type Requirement, type RequirementSlot, unitAsked } from './requirement.ts';
 
 type Titled = Pick<Column, 'kind' | 'title' | 'unit'>;
 

@@ -2,7 +2,7 @@
  * Some conditions of a requirement are proved before the buyer pays. The others can be checked only after the data is delivered.
  * This module tells the two kinds apart (docs/spec/proofs.md, "Why it is sound").
  */
-import type { Claim, Requirement, RequirementSlot } from './words.ts';
+import type { Claim, Requirement, RequirementSlot } from './requirement.ts';
 
 /** The column statistics (facts) that a proof establishes exactly, so both lower and upper bounds on them count as proved. */
 const exactlyProvedFacts = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];

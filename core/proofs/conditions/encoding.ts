@@ -10,7 +10,7 @@ import { quantityOf, SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE, indexOfFact, textNumber } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
-import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './words.ts';
+import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './requirement.ts';
 
 /** One claim. `most` is true for an upper bound. All fields of an unused claim are zero. */
 export interface EncodedClaim {

@@ -23,7 +23,7 @@ import { ceilDivide, floorDivide, greater, lesser } from '../../dataset/table/in
 import { decimalsOf, INTEGER_END } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 import { type EncodedSlot, encodeSlots } from './encoding.ts';
-import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
+import { type Requirement, type RequirementSlot, unitAsked } from './requirement.ts';
 
 const MILLION = 1_000_000n;
 /**

@@ -6,7 +6,7 @@ import { decimalText, FIRST_MEASURE, indexOfFact } from '../../dataset/table/fac
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { type Fraction, unitInSi } from '../../dataset/table/units.ts';
 import { isSameUnit } from '../../dataset/units/spelling.ts';
-import { boundOf, type Claim, type RequirementSlot } from './words.ts';
+import { boundOf, type Claim, type RequirementSlot } from './requirement.ts';
 
 /** The minimum numbers of decimal places and of significant digits in a displayed number. */
 export interface Precision {

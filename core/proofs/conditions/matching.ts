@@ -6,10 +6,10 @@
 import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked } from './columns-asked.ts';
 import { type EncodedSlot, encodeSlots } from './encoding.ts';
+import type { Requirement, RequirementSlot } from './requirement.ts';
 import { areSimilarNames } from './similar-names.ts';
 import { claimTest, greatestOf, type KnownColumn } from './trial.ts';
 import { titleAllows, unitDoubt } from './unit-doubt.ts';
-import type { Requirement, RequirementSlot } from './words.ts';
 
 /**
  * The possible results of matching, from best to worst.

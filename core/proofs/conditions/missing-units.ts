@@ -6,8 +6,8 @@ import { recordedUnit } from '../../dataset/table/conversion.ts';
 import { indexOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
 import { matcherOf } from './matching.ts';
+import type { Requirement } from './requirement.ts';
 import type { KnownColumn } from './trial.ts';
-import type { Requirement } from './words.ts';
 
 /**
  * Returns all columns, with the missing units filled in. Returns null in these cases:

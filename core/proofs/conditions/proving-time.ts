@@ -4,7 +4,7 @@
  */
 
 import { SEGMENT_CELLS } from '../../dataset/table/constants.ts';
-import { boundOf, type Requirement } from './words.ts';
+import { boundOf, type Requirement } from './requirement.ts';
 
 /** From this number of rows on, a buyer is advised to check the readings after delivery, instead of demanding a proof of every reading. */
 export const LARGE_ROWS = 100_000;

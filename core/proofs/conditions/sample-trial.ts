@@ -6,8 +6,8 @@ import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
 import type { Column, Table } from '../../dataset/table/table.ts';
 import { columnsAsked } from './columns-asked.ts';
+import type { Requirement } from './requirement.ts';
 import { type KnownColumn, type TriedSlot, tryColumns } from './trial.ts';
-import type { Requirement } from './words.ts';
 
 /** Computes the statistics (facts) of each column. Does not compute a commitment. */
 export async function sampleColumns(table: Table): Promise<KnownColumn[]> {

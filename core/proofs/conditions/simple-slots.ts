@@ -2,7 +2,7 @@
  * Builds the conditions of a buyer's simple request: bounds for a number column, and a time range.
  * A *slot* holds the conditions for one column. Each condition is a *claim*, a lower or upper bound on a statistic (*fact*) of that column.
  */
-import type { Claim, RequirementSlot } from './words.ts';
+import type { Claim, RequirementSlot } from './requirement.ts';
 
 /** Builds the conditions for a number column. Every value must lie between the two bounds, and no value may be missing. */
 export function numberSlot(

@@ -5,7 +5,7 @@
  */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
-import type { Requirement } from './words.ts';
+import type { Requirement } from './requirement.ts';
 
 /** Normalizes a text in the same way as `textNumber`. A lone surrogate becomes U+FFFD, as it does in UTF-8. */
 const normalizeText = (text: string): string =>

@@ -12,8 +12,8 @@ import type { Fraction } from '../../dataset/table/units.ts';
 import { misreadUnit } from './asked-unit.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from './encoding.ts';
 import { boundInUnit, exactDecimal, formatRounded, inUnit, type Precision } from './in-unit.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from './requirement.ts';
 import { unitDoubt } from './unit-doubt.ts';
-import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
 /** A column with its statistics (facts). */
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };

@@ -11,7 +11,7 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isConverted, isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
 import { unitInName } from '../../dataset/units/titles.ts';
 import { isMeasurement } from './in-unit.ts';
-import { boundOf, type RequirementSlot } from './words.ts';
+import { boundOf, type RequirementSlot } from './requirement.ts';
 
 type Titled = Pick<Column, 'title' | 'unit'>;
 

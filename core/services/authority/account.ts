@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength, hexUpTo } from '../../sharing/membership/enrolment.ts';
 
 /**
  * Only the single key service (PKG) of a version 1 network has `masterSecret`.

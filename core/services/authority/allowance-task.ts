@@ -2,12 +2,13 @@
  * Even a free trade needs a few coins, so an authority (the service that admits members) sends a small allowance to each member's account
  * that has none. allowances.ts decides whom to pay. This file connects that logic to the chain, and runs it as a repeating background task.
  */
-import { accountBalances } from '../../adapters/chain/account-balances.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
+
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import { accountBalances } from '../../adapters/chain/readers/account-balances.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { entityRoles } from '../../sharing/chain-reader.ts';
+import { entityRoles } from '../../sharing/chain/chain-reader.ts';
 import { Allowances } from './allowances.ts';
 import type { AuthorityContext } from './context.ts';
 import { grantedWei } from './pkg/granted-coins.ts';

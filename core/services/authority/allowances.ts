@@ -11,9 +11,9 @@ import { ALLOWANCE_WEI } from '../../base/coins.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { type Documents, documentFamily, hexIdsIn } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import type { Outbox } from '../../sharing/outbox.ts';
+import { type Documents, documentFamily, hexIdsIn } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
+import type { Outbox } from '../../sharing/workflows/outbox.ts';
 
 /** An account with less than this counts as empty. The small advance that an owner sends to a share's partner is below this amount. */
 const EMPTY_WEI = ALLOWANCE_WEI / 100n;

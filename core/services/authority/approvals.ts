@@ -21,8 +21,8 @@ import {
   type Comment,
   supportSchema,
 } from '../../sharing/authorities/approvals.ts';
-import { singleDocument } from '../../sharing/documents.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
+import type { AuthorityCard } from '../../sharing/network/network-file.ts';
 import type { AuthorityBase } from './context.ts';
 
 /** The next two limits apply to each proposing company. One company therefore cannot fill the store and block the others' proposals. */

@@ -4,8 +4,8 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { listed, say } from '../../base/sentence.ts';
-import { issuerCode, lacksCheckpoint } from '../../sharing/network-certificates.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
+import { issuerCode, lacksCheckpoint } from '../../sharing/network/network-certificates.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly } from './file-change.ts';
 import type { Ruling } from './signatures.ts';

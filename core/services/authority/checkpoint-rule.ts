@@ -6,7 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { say } from '../../base/sentence.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly } from './file-change.ts';
 import type { Ruling } from './signatures.ts';

@@ -5,16 +5,16 @@
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
-import type { ChainAccess } from '../../adapters/chain/chain-access.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { ChainAccess } from '../../adapters/chain/connection/chain-access.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
-import type { ChainReader } from '../../sharing/chain-reader.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import type { Outbox } from '../../sharing/outbox.ts';
+import type { ChainReader } from '../../sharing/chain/chain-reader.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
 import type { Markets } from '../../sharing/trade/markets.ts';
+import type { Outbox } from '../../sharing/workflows/outbox.ts';
 import type { RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { FollowedNetwork } from '../network/followed-network.ts';

@@ -3,7 +3,7 @@
  * member. The registry contract compares that expiry with the chain's time, which a wrong clock may have moved ahead permanently.
  * An expiry based only on the local clock could then already be in the past.
  */
-import { whileOnline } from '../../sharing/while-online.ts';
+import { whileOnline } from '../../sharing/chain/while-online.ts';
 import type { AuthorityContext } from './context.ts';
 
 /**

@@ -3,7 +3,7 @@
  * Before an authority signs a proposed file, it uses this comparison to check that the file contains only the expected change.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isPadded, type NetworkContent } from '../../sharing/network-file.ts';
+import { isPadded, type NetworkContent } from '../../sharing/network/network-file.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;
 

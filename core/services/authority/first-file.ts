@@ -7,16 +7,16 @@
 
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
-import { providerOf } from '../../adapters/chain/connect.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../adapters/chain/connection/connect.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
-import { singleDocument } from '../../sharing/documents.ts';
-import { hasUnknownFields, isPadded, readNetworkFile } from '../../sharing/network-file.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
+import { hasUnknownFields, isPadded, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { firstFileCall } from '../founding/first-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
 import { storedNetworkFile, storeNetworkFile } from '../network/stored-files.ts';

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { webhookChange } from '../../operations/webhook.ts';
-import { singleDocument } from '../../sharing/documents.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
 import { announcedFinding, CHECK_MS, FindingChanges } from '../health/finding-changes.ts';
 import { healthAtAuthority } from '../health/network-health.ts';
 import { addReadinessRoute, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';

@@ -19,7 +19,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { cardAddress } from '../../sharing/authorities/address.ts';
-import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
+import { type AuthorityCard, authorityCard } from '../../sharing/network/network-file.ts';
 import { openOperatorKeys } from '../company/operator-keys.ts';
 import { closing } from '../hosting/open-home.ts';
 import { type ListenSettings, readServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';

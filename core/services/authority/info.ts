@@ -4,7 +4,7 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
+import type { AuthorityCard } from '../../sharing/network/network-file.ts';
 import type { AuthorityContext } from './context.ts';
 import { publicKeysOf } from './keys.ts';
 

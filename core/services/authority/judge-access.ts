@@ -18,8 +18,8 @@ import { isInTurn, judgingStartSeconds, notInTurn } from '../../sharing/authorit
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import { entityRoles } from '../../sharing/chain-reader.ts';
-import { contractDomain, enrolmentTypes } from '../../sharing/enrolment.ts';
+import { entityRoles } from '../../sharing/chain/chain-reader.ts';
+import { contractDomain, enrolmentTypes } from '../../sharing/membership/enrolment.ts';
 import type { TradeOffer } from '../../sharing/trade/market.ts';
 import type { AuthorityContext } from './context.ts';
 import { enrolmentTimeMs } from './enrolment-time.ts';

@@ -16,8 +16,14 @@ import { checkTwins } from '../../crypto/sealed-shares.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
 import { type KeyPartResponse, keyPartLabel, keyPartRequestSchema, shareMissing } from '../../sharing/authorities/key-part-messages.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
-import { identityKeyLabel, identityKeyRequestSchema, type PkgInfo, pkgMessagesVersion, updateNeeded } from '../../sharing/pkg-messages.ts';
+import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
+import {
+  identityKeyLabel,
+  identityKeyRequestSchema,
+  type PkgInfo,
+  pkgMessagesVersion,
+  updateNeeded,
+} from '../../sharing/messages/pkg-messages.ts';
 import type { EntityTerms } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';

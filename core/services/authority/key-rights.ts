@@ -17,7 +17,7 @@ import { isInTurn, judgingStartSeconds, notInTurn } from '../../sharing/authorit
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
+import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
 import { identityOfDataset } from '../../sharing/trade/header-check.ts';
 import { isServed } from '../../sharing/trade/market.ts';
 import { requireStatedPrice } from '../../sharing/trade/stated-price.ts';

@@ -8,9 +8,9 @@ import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { messageKeyFrom } from '../../crypto/message-box.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
+import type { AuthorityCard } from '../../sharing/network/network-file.ts';
 import { openAccountKey } from './account.ts';
 
 const keysSchema = z.strictObject({ version: z.literal(1), requestKey: hexOfLength(32), messageKey: hexOfLength(32) });

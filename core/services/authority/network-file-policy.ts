@@ -7,17 +7,17 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/call-effects.ts';
-import { isKnownCode } from '../../adapters/chain/code-check.ts';
-import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { isKnownCode } from '../../adapters/chain/contracts/code-check.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/contracts/network-check.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { describeChainNodeChange, describeMarketChange, describeRateChange } from '../../sharing/authorities/call-words.ts';
+import { changedRates } from '../../sharing/accounting/rates.ts';
+import { describeChainNodeChange, describeMarketChange, describeRateChange } from '../../sharing/authorities/call-text.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import { closingChange, closingFault } from '../../sharing/chain-access.ts';
-import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import { closingChange, closingFault } from '../../sharing/chain/chain-access.ts';
+import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network/network-file.ts';
 import { readStepSupport } from '../../sharing/nodes/plan.ts';
-import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../network/chain-nodes.ts';
 import { storeNetworkFile } from '../network/stored-files.ts';
 import { ruleOnCertificates } from './certificate-rule.ts';

@@ -9,7 +9,7 @@ import type { RunningService } from '../../adapters/http/server/http-service.ts'
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
-import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { type AuthorityCard, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { Approvals } from './approvals.ts';
 import { addChanges, POLL_MS } from './changes/routes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';

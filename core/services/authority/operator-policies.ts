@@ -3,13 +3,13 @@
  * operator to approve. This file has the policies for revoking a member and for changing the list of validators.
  */
 
-import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
-import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
+import { argumentsOf, revocationEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { isRevokedIn } from '../../adapters/chain/readers/revocation-check.ts';
+import { askValidators } from '../../adapters/chain/validators/epoch-reader.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { orderFault } from '../../ledger/system-transactions.ts';
-import { describeValidatorChange } from '../../sharing/authorities/call-words.ts';
+import { describeValidatorChange } from '../../sharing/authorities/call-text.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Signatures } from './signatures.ts';

@@ -3,11 +3,11 @@
  * A dishonest node could report a sale that never happened, and then request the dataset's key as the buyer.
  */
 import { join } from 'node:path';
-import { providerOf } from '../../adapters/chain/connect.ts';
-import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { providerOf } from '../../adapters/chain/connection/connect.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/contracts/network-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { serviceUrl } from '../../sharing/network-file.ts';
+import { serviceUrl } from '../../sharing/network/network-file.ts';
 import { readServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
 import { networkIn } from '../network/renewal.ts';
 import { hasJoined } from './home.ts';

@@ -3,12 +3,12 @@
  * This policy checks a proposed payment, and describes it for the operator to approve.
  * Starting coins, which a new member receives once, follow extra rules (see `StartingSignatures`).
  */
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { paysStartingCoins } from '../../sharing/authorities/approvals.ts';
-import { addressOf } from '../../sharing/chain.ts';
+import { addressOf } from '../../sharing/chain/chain.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy } from './signatures.ts';
 import type { StartingSignatures } from './starting-signatures.ts';

@@ -13,7 +13,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { type CallProgress, proposalSchema } from '../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
+import type { AuthorityCard } from '../../sharing/network/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import { type Approvals, isOpen, type StoredApproval } from './approvals.ts';
 import { addCommentRoute, sendComments } from './comments.ts';

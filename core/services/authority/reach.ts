@@ -5,8 +5,8 @@
 import type { FastifyInstance } from 'fastify';
 import { dial } from '../../adapters/http/server/reachability.ts';
 import { responseTimeout } from '../../adapters/system/timeout.ts';
+import { reachPath } from '../../sharing/messages/readiness.ts';
 import { nodePaths } from '../../sharing/nodes/urls.ts';
-import { reachPath } from '../../sharing/readiness.ts';
 import { type Check, PROBE_TIMEOUT_MS, probe } from '../health/readiness.ts';
 import type { AuthorityContext } from './context.ts';
 

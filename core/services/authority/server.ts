@@ -5,7 +5,7 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { ChainAccess } from '../../adapters/chain/chain-access.ts';
+import { ChainAccess } from '../../adapters/chain/connection/chain-access.ts';
 import { openServiceDatabase } from '../../adapters/home/service-database.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import {

@@ -7,7 +7,7 @@
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { argumentsOf } from '../../adapters/chain/call-effects.ts';
+import { argumentsOf } from '../../adapters/chain/contracts/call-effects.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import type { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -34,7 +34,7 @@ import {
   signerOf,
 } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network-file.ts';
+import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import { type Approvals, othersAmong } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';

@@ -3,9 +3,9 @@
  * The authority stores only its key share, not the master secret itself.
  */
 import { Wallet, ZeroHash } from 'ethers';
-import { encodeCall } from '../../adapters/chain/contract-calls.ts';
-import { deployAuthorities } from '../../adapters/chain/contract-deployment.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { encodeCall } from '../../adapters/chain/contracts/contract-calls.ts';
+import { deployAuthorities } from '../../adapters/chain/contracts/contract-deployment.ts';
+import { sendAndWait } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { addressOfPrivateKey } from '../../crypto/key-derivation.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';

@@ -5,13 +5,13 @@
  * Invariant: the chosen contract call is on disk before it is signed. It is never deleted, because the signature never expires.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { paymentEffect } from '../../adapters/chain/call-effects.ts';
+import { paymentEffect } from '../../adapters/chain/contracts/call-effects.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { APPROVAL_SECONDS, type Approval, paysStartingCoins, STARTING_COINS_UNTIL } from '../../sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
-import { documentFamily } from '../../sharing/documents.ts';
+import { documentFamily } from '../../sharing/documents/documents.ts';
 import type { Approvals } from './approvals.ts';
 import { lacksComments } from './comments.ts';
 import type { AuthorityContext } from './context.ts';

@@ -3,15 +3,15 @@
  * Before an authority signs an order, it uses this module to check that the validators are ready for the change.
  * The module also sends approved orders. The current list always comes from the chain that the authority has verified itself.
  */
-import { argumentsOf } from '../../adapters/chain/call-effects.ts';
-import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { sendOrder } from '../../adapters/chain/membership-orders.ts';
+import { argumentsOf } from '../../adapters/chain/contracts/call-effects.ts';
+import { askValidators } from '../../adapters/chain/validators/epoch-reader.ts';
+import { sendOrder } from '../../adapters/chain/validators/membership-orders.ts';
 import { requireCaughtUp, requireQuorumAfter } from '../../adapters/validator/learner-check.ts';
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { decodeMembershipOrder, encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { authorityNodeCard } from '../company/node-cards.ts';
 import { LOOPBACK } from '../company/node-place.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';

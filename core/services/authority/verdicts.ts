@@ -4,9 +4,9 @@
  * has signed. Verdicts are stored by offer id, which identifies the sale because an offer is sold only once.
  * Invariant: the judge saves a verdict to disk before signing it, and never changes a saved verdict.
  */
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
-import { encodeCall } from '../../adapters/chain/contract-calls.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
+import { loadContractArtifact } from '../../adapters/chain/contracts/contract-artifacts.ts';
+import { encodeCall } from '../../adapters/chain/contracts/contract-calls.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -18,7 +18,7 @@ import { signatureResponseSchema } from '../../sharing/authorities/approvals.ts'
 import { type AuthoritiesCall, signerOf } from '../../sharing/authorities/calls.ts';
 import { notInTurn, soleJudgeOf } from '../../sharing/authorities/judges.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
-import { documentFamily } from '../../sharing/documents.ts';
+import { documentFamily } from '../../sharing/documents/documents.ts';
 import type { TradeOffer } from '../../sharing/trade/market.ts';
 import { type Judgement, judgementSchema, REASON_LENGTH_MAX } from '../../sharing/trade/messages.ts';
 import type { AuthorityContext } from './context.ts';

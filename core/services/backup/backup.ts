@@ -36,7 +36,7 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import { cancelOpenAdmissions } from '../authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
 import { removeAuditors } from '../authority/pkg/reader-store.ts';

@@ -4,7 +4,7 @@
  * A step takes too long for one HTTP request, so callers poll for its progress.
  */
 import { say } from '../../base/sentence.ts';
-import type { CeremonyWatch, Progress } from '../../sharing/ceremony.ts';
+import type { CeremonyWatch, Progress } from '../../sharing/network/ceremony.ts';
 import { ceremonyBusy } from './errors.ts';
 
 interface Run {

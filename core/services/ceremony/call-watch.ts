@@ -2,7 +2,7 @@
  * Connects a step of a ceremony, in which members jointly create the proving keys, to the IPC call that started the step.
  * Cancelling the call cancels the step, and the step's progress appears in the window's list of tasks.
  */
-import type { CeremonyWatch } from '../../sharing/ceremony.ts';
+import type { CeremonyWatch } from '../../sharing/network/ceremony.ts';
 import type { CallContext } from '../hosting/link.ts';
 
 export function ceremonyWatch({ signal, onProgress }: CallContext, stopping: AbortSignal): CeremonyWatch {

@@ -11,9 +11,16 @@ import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
-import { type CeremonyWatch, type Contributor, contributionCode, digestOf, type Hosted, type Outcome } from '../../sharing/ceremony.ts';
-import { documentFamily } from '../../sharing/documents.ts';
-import type { TradeMarket } from '../../sharing/network-file.ts';
+import { documentFamily } from '../../sharing/documents/documents.ts';
+import {
+  type CeremonyWatch,
+  type Contributor,
+  contributionCode,
+  digestOf,
+  type Hosted,
+  type Outcome,
+} from '../../sharing/network/ceremony.ts';
+import type { TradeMarket } from '../../sharing/network/network-file.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { type FirstKeys, type FixedParts, firstKeysOf, fixedPartsOf, powersContributors, validContributors } from './first-keys.ts';
 import { during, type Workspace } from './workspace.ts';

@@ -8,7 +8,7 @@ import type { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { type CeremonyWatch, type Contributor, type Hosted, turnSchema } from '../../sharing/ceremony.ts';
+import { type CeremonyWatch, type Contributor, type Hosted, turnSchema } from '../../sharing/network/ceremony.ts';
 import { allContributors, fetchKeys, requireListed } from './checks.ts';
 import { ceremonyNotOpen } from './errors.ts';
 import { firstKeysOf, powersContributors } from './first-keys.ts';

@@ -11,6 +11,8 @@ import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { constraintsOf } from '../../adapters/proving/circuit-artifacts.ts';
 import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import { documentFamily } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import {
   type CeremonyFile,
   type CeremonyWatch,
@@ -21,9 +23,7 @@ import {
   digestOf,
   type Hosted,
   usesPublicFile,
-} from '../../sharing/ceremony.ts';
-import { documentFamily } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+} from '../../sharing/network/ceremony.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { during, type Workspace } from './workspace.ts';
 

@@ -7,8 +7,8 @@ import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { RequestSigner } from '../../adapters/http/request-signature.ts';
 import type { ArtifactSource } from '../../adapters/proving/artifact-store.ts';
 import { isAppError } from '../../base/app-error.ts';
-import { type Hosted, keysId } from '../../sharing/ceremony.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { type Hosted, keysId } from '../../sharing/network/ceremony.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { proxyClients } from '../network/proxy-clients.ts';
 
 export interface OpenCeremony extends Hosted {

@@ -6,9 +6,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
-import type { CeremonyFile } from '../../sharing/ceremony.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { retiredProxies } from '../../sharing/network-proxies.ts';
+import type { CeremonyFile } from '../../sharing/network/ceremony.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
+import { retiredProxies } from '../../sharing/network/network-proxies.ts';
 import { proxyClients } from '../network/proxy-clients.ts';
 import { keySources } from './hosts.ts';
 

@@ -2,13 +2,14 @@
  * After a ceremony has created new proving keys, the network needs a new market, the smart contract that checks proofs and holds payments.
  * This module builds that market's entry for the network file, and deploys its contracts.
  */
-import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { deployNextMarket } from '../../adapters/chain/contracts/contract-deployment.ts';
 import { assert } from '../../base/assert.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
-import type { Ceremony, Hosted, Outcome } from '../../sharing/ceremony.ts';
-import type { Network, TradeMarket } from '../../sharing/network-file.ts';
+import type { Ceremony, Hosted, Outcome } from '../../sharing/network/ceremony.ts';
+import type { Network, TradeMarket } from '../../sharing/network/network-file.ts';
 
 export type MarketContracts = Pick<TradeMarket, 'address' | 'verifier'>;
 

@@ -7,7 +7,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
-import { digestOf, TURN_MS } from '../../sharing/ceremony.ts';
+import { digestOf, TURN_MS } from '../../sharing/network/ceremony.ts';
 import { ceremonyBusy } from './errors.ts';
 
 export class Turn {

@@ -10,9 +10,9 @@ import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import { ArtifactStore, sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { CeremonyFile, CeremonyWatch } from '../../sharing/ceremony.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
+import type { CeremonyFile, CeremonyWatch } from '../../sharing/network/ceremony.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { ceremonySources } from './hosts.ts';
 

@@ -11,7 +11,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
 import { shareStatusSchema } from '../../sharing/authorities/changes/progress.ts';
-import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network-file.ts';
+import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network/network-file.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkIn } from '../network/renewal.ts';
 import { connectTo } from '../network/service-connection.ts';

@@ -4,9 +4,9 @@
  * A call's *effect* is the call without its deadline.
  */
 
-import { type CallEffect, isSameEffect } from '../../adapters/chain/call-effects.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { type CallEffect, isSameEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -14,8 +14,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, callDigest, type callSchema } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
-import type { Documents, StoredDocument } from '../../sharing/documents.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Documents, StoredDocument } from '../../sharing/documents/documents.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 
 /**
  * Returns a {@link Majority}, through which the operator asks the authorities for approvals.

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { isAllowedUrl } from '../../sharing/network-file.ts';
+import { isAllowedUrl } from '../../sharing/network/network-file.ts';
 import { type NodeCard, nodeAddress, nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodePaths } from '../../sharing/nodes/urls.ts';
 import { connectTo } from '../network/service-connection.ts';

@@ -9,8 +9,8 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import { singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import { closing, withDocuments } from '../hosting/open-home.ts';
 
 /** A command waits this long for another one that has the operator's home open. */

@@ -8,8 +8,8 @@
 import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import type { FirstWorker } from '../../version-1/index.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 

@@ -11,7 +11,7 @@ import { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { createProver } from '../../adapters/proving/prover.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { path } from '../../operations/shapes.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import type { Handlers, Link } from '../hosting/link.ts';
 import { artifact } from './file-work.ts';
 import { linkRunner } from './files.ts';

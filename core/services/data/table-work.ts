@@ -16,15 +16,15 @@ import { columnOutliersShape } from '../../dataset/table/outliers.ts';
 import { columnShape } from '../../dataset/table/payload.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
-import { parseRequirement, type Requirement } from '../../proofs/conditions/words.ts';
+import { parseRequirement, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
 import { templateSchema } from '../../sharing/listings/template.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
+import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { sealedForSchema } from '../../sharing/seal/purpose.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
 /** A 32-byte value for which the data process gets no folder key, unlike `id` below. */

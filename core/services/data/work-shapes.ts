@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import type { FolderKeys } from '../../adapters/datasets/home-folders.ts';
 import { assert } from '../../base/assert.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 
 export const bytes = (least: number, most: number) =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length >= least && value.length <= most, 'must be bytes');

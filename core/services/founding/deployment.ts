@@ -6,10 +6,10 @@ import { existsSync } from 'node:fs';
 import { copyFile, link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { deployContracts } from '../../adapters/chain/contract-deployment.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { deployContracts } from '../../adapters/chain/contracts/contract-deployment.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
+import { sendAndWait } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { circuitArtifacts } from '../../adapters/proving/circuit-artifacts.ts';
@@ -27,7 +27,7 @@ import {
   type NetworkNode,
   signNetworkFile,
   type TradeMarket,
-} from '../../sharing/network-file.ts';
+} from '../../sharing/network/network-file.ts';
 import type { OperatorKeys } from '../company/operator-keys.ts';
 
 /** The amount that the treasury sends to each authority's account. That account pays the fees of verdicts and other calls. */

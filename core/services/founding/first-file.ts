@@ -4,10 +4,10 @@
  * hash on the chain. It can then wait until each founder's authority service has joined the network.
  */
 import { Wallet } from 'ethers';
-import { nameEffect } from '../../adapters/chain/call-effects.ts';
-import { encodeCall } from '../../adapters/chain/contract-calls.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { nameEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { encodeCall } from '../../adapters/chain/contracts/contract-calls.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
+import { sendAndWait } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { poll } from '../../adapters/system/polling.ts';
@@ -18,7 +18,7 @@ import { say } from '../../base/sentence.ts';
 import type { RequestKey } from '../../crypto/request-key.ts';
 import { type AuthoritiesCall, callDigest, orderedSignatures, signerOf } from '../../sharing/authorities/calls.ts';
 import { type FoundingProposal, foundingResponseSchema } from '../../sharing/authorities/founding-file.ts';
-import { type AuthorityCard, networkFileHash } from '../../sharing/network-file.ts';
+import { type AuthorityCard, networkFileHash } from '../../sharing/network/network-file.ts';
 import { infoAt } from '../company/authority-cards.ts';
 import type { DeploymentSite } from './deployment.ts';
 

@@ -5,23 +5,23 @@
  */
 
 import { getCreateAddress, Wallet } from 'ethers';
-import { nameEffect } from '../../adapters/chain/call-effects.ts';
-import { creationOf } from '../../adapters/chain/code-check.ts';
-import type { ConnectedNetwork } from '../../adapters/chain/connect.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
-import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
-import { sendOrder } from '../../adapters/chain/membership-orders.ts';
-import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import type { ConnectedNetwork } from '../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { nameEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { creationOf } from '../../adapters/chain/contracts/code-check.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
+import { sendAndWait } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
+import { askValidators } from '../../adapters/chain/validators/epoch-reader.ts';
+import { sendOrder } from '../../adapters/chain/validators/membership-orders.ts';
+import { ValidatorClient } from '../../adapters/chain/validators/validator-client.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { encodeMembershipOrder, handOverOrderVersion } from '../../ledger/system-transactions.ts';
-import { issuerAt } from '../../sharing/network-certificates.ts';
-import { type Network, networkFileHash } from '../../sharing/network-file.ts';
+import { issuerAt } from '../../sharing/network/network-certificates.ts';
+import { type Network, networkFileHash } from '../../sharing/network/network-file.ts';
 import { Majority } from '../company/majority.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { withProvider } from '../network/home-provider.ts';

@@ -1,5 +1,5 @@
 /** Defines what every new blockchain starts with: the treasury's balance, a random chain id, and the genesis document. */
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { loadContractArtifact } from '../../adapters/chain/contracts/contract-artifacts.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { chainIdMax, createGenesisDocument, type GenesisDocument } from '../../ledger/genesis.ts';

@@ -5,7 +5,7 @@
 
 import { majorityOf, storageQuorum } from '../../base/quorums.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import type { Abilities, Service } from './abilities.ts';
 
 export const works = ({ ability }: Service) => ability === 'able';

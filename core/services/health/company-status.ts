@@ -4,7 +4,7 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { CompanyStatus } from '../../operations/node-status.ts';
-import type { Network, NetworkNode } from '../../sharing/network-file.ts';
+import type { Network, NetworkNode } from '../../sharing/network/network-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { type Abilities, abilitiesOf, everyService, type Service, type ServiceSurvey } from './abilities.ts';
 import { mayWork, works } from './capacity.ts';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Clock } from '../../base/ports.ts';
 import type { NetworkHealth } from '../../operations/network-health.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { authorityNodeCard } from '../company/node-cards.ts';
 import type { ServiceSurvey } from './abilities.ts';
 import { findingsAtAuthority, localFindingsIn } from './local-findings.ts';

@@ -5,7 +5,7 @@
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { unwritableRemedy } from '../../ledger/vote-blockers.ts';
 import type { Finding } from '../../operations/network-health.ts';
-import type { ServiceBlocker } from '../../sharing/readiness.ts';
+import type { ServiceBlocker } from '../../sharing/messages/readiness.ts';
 
 export type Problem = Pick<Finding, 'code' | 'what' | 'remedy'>;
 

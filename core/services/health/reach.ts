@@ -6,7 +6,7 @@
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { bareHost } from '../../base/hosts.ts';
 import type { OutsideReach } from '../../operations/network-health.ts';
-import type { Network, NetworkNode } from '../../sharing/network-file.ts';
+import type { Network, NetworkNode } from '../../sharing/network/network-file.ts';
 import type { Reached } from './outside-reach.ts';
 import { type Problem, problems } from './problems.ts';
 

@@ -8,7 +8,7 @@ import { DISK_PROBE_MS, DiskProbe } from '../../adapters/system/disk-probe.ts';
 import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import type { Clock } from '../../base/ports.ts';
 import { hasLasted } from '../../operations/blocked-task.ts';
-import { type Readiness, readinessPath, type ServiceBlocker } from '../../sharing/readiness.ts';
+import { type Readiness, readinessPath, type ServiceBlocker } from '../../sharing/messages/readiness.ts';
 import type { ServiceScheduler, ServiceWorld } from '../scheduler/service-scheduler.ts';
 
 /** A disk with less free space counts as full, because the next few files would fill it. */

@@ -5,10 +5,10 @@
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
-import { hasCopiesOf } from '../../sharing/copies.ts';
-import { unpinnedEndpoints } from '../../sharing/network-certificates.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { everyProxy } from '../../sharing/network-proxies.ts';
+import { hasCopiesOf } from '../../sharing/messages/copies.ts';
+import { unpinnedEndpoints } from '../../sharing/network/network-certificates.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
+import { everyProxy } from '../../sharing/network/network-proxies.ts';
 import { abilitiesOf, type Service, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
 import { loneNodeOf } from './reach.ts';

@@ -5,7 +5,7 @@
  */
 import { english } from '../../base/sentence.ts';
 import { type Finding, findingView, type NetworkHealth } from '../../operations/network-health.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { trustOf } from '../network/trust-view.ts';
 import { type Abilities, abilitiesOf, authoritiesOf, everyService, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';

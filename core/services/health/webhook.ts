@@ -11,7 +11,7 @@ import type { Clock } from '../../base/ports.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../scheduler/task.ts';
 import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';

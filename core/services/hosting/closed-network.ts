@@ -7,8 +7,8 @@ import type { FastifyInstance } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { accessHeader } from '../../adapters/http/request-signature.ts';
 import { AppError } from '../../base/app-error.ts';
-import { REVOKED_ACCESS_MS } from '../../sharing/chain-access.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
+import { REVOKED_ACCESS_MS } from '../../sharing/chain/chain-access.ts';
+import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
 
 /**
  * Refuses signed requests from older programs with a message that asks the user to update.

@@ -5,7 +5,7 @@ import { lockFileName } from '../../adapters/home/home-lock.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
 import { partialSuffix } from '../../adapters/system/atomic-file.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
 
 export async function closing<Open extends Pick<HomeStore, 'close'>, Result>(opened: Open, work: (opened: Open) => Promise<Result>) {
   try {

@@ -18,7 +18,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain/chain-reader.ts';
 import type { Freshness } from './service-chain.ts';
 
 /** The conditions that a signer must meet. */

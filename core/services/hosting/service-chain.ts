@@ -7,7 +7,7 @@ import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../adapters/chain/index/indexed-chain-reader.ts';
 import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import type { ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainReader } from '../../sharing/chain/chain-reader.ts';
 
 /** Shorter than the client's timeout of ten seconds, so that the client still receives the reason for the delay. */
 const WAIT_MS = 8000;

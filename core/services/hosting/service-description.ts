@@ -12,8 +12,8 @@ import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { quotaSettings } from '../../operations/unattended.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import { authorityCard, serviceUrl } from '../../sharing/network-file.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
+import { authorityCard, serviceUrl } from '../../sharing/network/network-file.ts';
 
 const listen = z.strictObject({
   host: z.string().max(255),

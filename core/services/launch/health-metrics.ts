@@ -7,7 +7,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { Gauge, type Registry } from '@prometheus-io/client';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { NetworkHealth } from '../../operations/network-health.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import { dutiesIn } from '../company/duties.ts';
 import { type Service, validatorAbility } from '../health/abilities.ts';
 import { healthAtAuthority } from '../health/network-health.ts';

@@ -6,12 +6,12 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { ChainAccess } from '../../adapters/chain/chain-access.ts';
-import { providerOf } from '../../adapters/chain/connect.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainAccess } from '../../adapters/chain/connection/chain-access.ts';
+import { providerOf } from '../../adapters/chain/connection/connect.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
+import { EthersTransactionSender } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { addLocalRoute } from '../../adapters/http/connection/local-routes.ts';
@@ -30,7 +30,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { BlockedTask } from '../../operations/blocked-task.ts';
 import type { VerificationView } from '../../operations/network.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
-import type { CopyStatus } from '../../sharing/copies.ts';
+import type { CopyStatus } from '../../sharing/messages/copies.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyKeyFiles } from '../ceremony/key-copies.ts';

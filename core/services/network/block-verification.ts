@@ -3,9 +3,10 @@
  * It trusts only the genesis document and the checkpoint (a block that the network file names), so any node may supply the blocks.
  * An epoch is a run of blocks with the same validators, and an anchor is a verified block from which verification continues.
  */
-import type { BlockClient } from '../../adapters/chain/block-client.ts';
-import { chainFailure } from '../../adapters/chain/chain-failure.ts';
-import { loadVerifier } from '../../adapters/chain/load-verifier.ts';
+
+import { chainFailure } from '../../adapters/chain/connection/chain-failure.ts';
+import type { BlockClient } from '../../adapters/chain/validators/block-client.ts';
+import { loadVerifier } from '../../adapters/chain/validators/load-verifier.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

@@ -10,9 +10,9 @@ import { issueCertificate, makeAuthority } from '../../adapters/http/certificate
 import type { CertificatePair } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { singleDocument } from '../../sharing/documents.ts';
-import { isSameIssuer } from '../../sharing/network-certificates.ts';
-import { authorityCard, type NetworkAuthority } from '../../sharing/network-file.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
+import { isSameIssuer } from '../../sharing/network/network-certificates.ts';
+import { authorityCard, type NetworkAuthority } from '../../sharing/network/network-file.ts';
 
 const schema = z.strictObject({
   version: z.literal(1),

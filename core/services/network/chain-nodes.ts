@@ -3,18 +3,18 @@
  * On an external chain, the change can also set the *agreement*: how many of those nodes must give the same answer.
  * An operator runs these checks before proposing the change, and each company's authority runs them before signing it.
  */
-import { providerOf } from '../../adapters/chain/connect.ts';
-import { withChainErrors } from '../../adapters/chain/contract-events.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { providerOf } from '../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { withChainErrors } from '../../adapters/chain/contracts/contract-events.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/contracts/network-check.ts';
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import { say } from '../../base/sentence.ts';
 import { genesisHash } from '../../ledger/genesis.ts';
-import { nodeEndpoints } from '../../sharing/chain-access.ts';
-import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../sharing/network-file.ts';
+import { nodeEndpoints } from '../../sharing/chain/chain-access.ts';
+import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../sharing/network/network-file.ts';
 import { refuseChange } from './proxy-clients.ts';
 import { validatorAt } from './validator-survey.ts';
 

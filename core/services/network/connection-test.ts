@@ -13,8 +13,8 @@ import type { Clock } from '../../base/ports.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
-import { issuerAt } from '../../sharing/network-certificates.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { issuerAt } from '../../sharing/network/network-certificates.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 
 /** Longer than the timeout for a web proxy's tunnel, so that an unresponsive proxy is reported as the cause. */
 const TIMEOUT_MS = 10_000;

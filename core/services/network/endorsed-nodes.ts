@@ -5,8 +5,8 @@
  */
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { say } from '../../base/sentence.ts';
-import { isServedBy, servedNetworkPath, servedNetworkSchema } from '../../sharing/chain-access.ts';
-import { NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { isServedBy, servedNetworkPath, servedNetworkSchema } from '../../sharing/chain/chain-access.ts';
+import { NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { connectTo } from './service-connection.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { Task } from '../scheduler/task.ts';
 import { type HeldNetwork, type NetworkLookupOptions, networkIn, renewNetworkFile } from './renewal.ts';

@@ -1,7 +1,7 @@
 /** Connects to a network's chain for one piece of work. */
-import { providerOf } from '../../adapters/chain/connect.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { providerOf } from '../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { trustIn } from './home-trust.ts';
 
 /**

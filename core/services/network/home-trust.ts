@@ -10,8 +10,8 @@ import { HomeStore } from '../../adapters/home/home-store.ts';
 import { notifySlowService } from '../../adapters/http/connection/slow-services.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
 import { say } from '../../base/sentence.ts';
-import { singleDocument } from '../../sharing/documents.ts';
-import { isDamage } from '../../sharing/finished-steps.ts';
+import { singleDocument } from '../../sharing/documents/documents.ts';
+import { isDamage } from '../../sharing/workflows/finished-steps.ts';
 
 const document = singleDocument('chain-trust', trustRecordSchema);
 const stores = new WeakMap<HomeStore, TrustStore>();

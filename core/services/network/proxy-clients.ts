@@ -9,7 +9,7 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import type { Network, NetworkProxy, TradeMarket } from '../../sharing/network-file.ts';
+import type { Network, NetworkProxy, TradeMarket } from '../../sharing/network/network-file.ts';
 
 /** Without `keys`, the clients can send only unsigned requests. */
 export function proxyClients(network: Network, proxies: readonly NetworkProxy[], keys?: PseudonymKeys, clock = systemClock): ProxyClient[] {

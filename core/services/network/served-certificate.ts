@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { ChangingCertificate } from '../../adapters/http/certificates/service-certificate.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import { isSameIssuer } from '../../sharing/network-certificates.ts';
+import { isSameIssuer } from '../../sharing/network/network-certificates.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { makeCurrent, type NextCertificate, pendingCertificate, sealedCertificate } from './certificates.ts';
 import { networkAt, networkIn } from './renewal.ts';

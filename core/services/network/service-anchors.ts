@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
+import { requireValidators } from '../../adapters/chain/validators/epoch-reader.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { VerificationView } from '../../operations/network.ts';

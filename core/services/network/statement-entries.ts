@@ -10,9 +10,9 @@ import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import type { EntryView, SettlementView } from '../../operations/statements.ts';
-import type { IndexedPayment } from '../../sharing/chain-index.ts';
+import type { Entry } from '../../sharing/accounting/settlement.ts';
+import type { IndexedPayment } from '../../sharing/chain/chain-index.ts';
 import { orderIn } from '../../sharing/listings/order.ts';
-import type { Entry } from '../../sharing/settlement.ts';
 
 const requestDescriptionSchema = z.object({
   title: z.string().catch(''),

@@ -2,11 +2,11 @@
  * If the first chain node (a server through which programs read the chain) does not respond, the program fails over to another one.
  * This module stores that choice in the home, so that the next command does not wait for the unresponsive node again.
  */
-import { failoverFrom, failoverSchema, rememberFailover } from '../../adapters/chain/failovers.ts';
+import { failoverFrom, failoverSchema, rememberFailover } from '../../adapters/chain/connection/failovers.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { isDamage } from '../../sharing/finished-steps.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
+import { isDamage } from '../../sharing/workflows/finished-steps.ts';
 
 const document = singleDocument('chain-failover', failoverSchema);
 

@@ -10,7 +10,7 @@ import { writeFileAtomically, writing } from '../../adapters/system/atomic-file.
 import { textFile } from '../../adapters/system/text-file.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { networkFileHash } from '../../sharing/network-file.ts';
+import { networkFileHash } from '../../sharing/network/network-file.ts';
 
 /** Stores a network file in the authority's home, and returns the file's hash. */
 export async function storeNetworkFile(home: string, text: string): Promise<Hex> {

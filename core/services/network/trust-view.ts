@@ -5,8 +5,8 @@
 
 import type { TrustView } from '../../operations/network.ts';
 import { judgesOf } from '../../sharing/authorities/judges.ts';
-import { contributorsOf } from '../../sharing/ceremony.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { contributorsOf } from '../../sharing/network/ceremony.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 
 export function trustOf(network: Network): TrustView {
   const { names, needed, days } = judgesOf(network);

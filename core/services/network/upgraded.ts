@@ -3,7 +3,7 @@
  * New trades need that version.
  */
 import { AppError } from '../../base/app-error.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 
 /** Whether the network has a market of version 2. */
 export function tradesByVersion2({ network }: { readonly network: Network }): boolean {

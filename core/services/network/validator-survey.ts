@@ -4,7 +4,12 @@
  * The result shows which validators are leaders, behind or offline, and how many more failures the network tolerates.
  */
 
-import { type ReportedFault, reportedFault, ValidatorClient, type ValidatorStatus } from '../../adapters/chain/validator-client.ts';
+import {
+  type ReportedFault,
+  reportedFault,
+  ValidatorClient,
+  type ValidatorStatus,
+} from '../../adapters/chain/validators/validator-client.ts';
 import { askAll } from '../../adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { VotingProgress } from '../../adapters/validator/voting-status.ts';
@@ -15,8 +20,8 @@ import { groupMembersMax, groupMembersMin } from '../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../consensus/resilience.ts';
 import { clockDriftSecondsMax, clockLagSecondsMax, lagMax } from '../../ledger/limits.ts';
 import { type VoteBlocker, voteBlockerText } from '../../ledger/vote-blockers.ts';
-import { issuerAt } from '../../sharing/network-certificates.ts';
-import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
+import { issuerAt } from '../../sharing/network/network-certificates.ts';
+import { chainNodesOf, type Network } from '../../sharing/network/network-file.ts';
 
 /** After this timeout a validator counts as unreachable. */
 export const timeoutMs = 5_000;

@@ -2,8 +2,9 @@
  * Summarises whether this program verifies the responses of the chain's nodes fully, partly or not at all, and whether any node has given a
  * false response. The `status` command, the app and the metrics show this summary.
  */
-import { AgreeingProvider } from '../../adapters/chain/agreeing-provider.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { AgreeingProvider } from '../../adapters/chain/external/agreeing-provider.ts';
 import { forked } from '../../adapters/chain/verified/failures.ts';
 import type { TrustStatus } from '../../adapters/chain/verified/follower.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';

@@ -6,8 +6,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import { readNetworkFile } from '../../sharing/network-file.ts';
-import { everyProxy } from '../../sharing/network-proxies.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
+import { everyProxy } from '../../sharing/network/network-proxies.ts';
 import { chainStateFile, type Duties, dutiesFile, dutiesIn } from '../company/duties.ts';
 import { putJson, putText, textIn } from '../company/files.ts';
 import { type NodeSettings, readNode } from '../company/node-folder.ts';

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { issueCertificate, makeAuthority } from '../../adapters/http/certificates/certificate-authority.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import type { NetworkAuthority } from '../../sharing/network-file.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import type { NetworkAuthority } from '../../sharing/network/network-file.ts';
 
 const pem = z.string().max(4096);
 const schema = z.array(z.strictObject({ host: z.string(), root: pem, pair: z.strictObject({ cert: pem, key: pem }) }));

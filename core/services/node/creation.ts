@@ -14,8 +14,14 @@ import { say } from '../../base/sentence.ts';
 import type { RequestKey } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import { type AuthorityCard, authorityCard, type NetworkAuthority, type NetworkNode, readNetworkFile } from '../../sharing/network-file.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
+import {
+  type AuthorityCard,
+  authorityCard,
+  type NetworkAuthority,
+  type NetworkNode,
+  readNetworkFile,
+} from '../../sharing/network/network-file.ts';
 import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { publicKeysOf } from '../authority/keys.ts';

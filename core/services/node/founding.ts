@@ -14,7 +14,7 @@ import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { planInvalid } from '../../sharing/authorities/founding-file.ts';
-import { authorityCard, type Network } from '../../sharing/network-file.ts';
+import { authorityCard, type Network } from '../../sharing/network/network-file.ts';
 import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import { requireFittingFounders } from '../../sharing/nodes/founding.ts';
 import { type FoundingProgress, foundingProposedSchema, foundingStatusSchema } from '../../sharing/nodes/founding-progress.ts';

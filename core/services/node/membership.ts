@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatusView } from '../../operations/node-status.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { type NodeCard, networkNodeOf } from '../../sharing/nodes/card.ts';
 
 export function membershipOf(card: NodeCard, { authorities, nodes }: Network): NodeStatusView['membership'] {

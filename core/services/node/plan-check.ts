@@ -3,8 +3,9 @@
  * The authority service checks the plan too, but only after steps that are hard or impossible to undo: moving the node to a new address, or
  * the hand-over, in which the network's creator gives up sole control.
  */
-import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+
+import { createAuthoritiesReader } from '../../adapters/chain/readers/ethers-authorities.ts';
+import { askValidators } from '../../adapters/chain/validators/epoch-reader.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';

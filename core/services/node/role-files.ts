@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { readNetworkFile } from '../../sharing/network-file.ts';
+import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import { nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { dutiesIn, readChainState } from '../company/duties.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
 import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { type AuthorityCard, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { textIn } from '../company/files.ts';
 import { settingsInvalid } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';

@@ -10,11 +10,11 @@ import { toHex, utf8 } from '../../base/bytes.ts';
 import { invitationDefaults } from '../../base/defaults.ts';
 import type { AdmissionOrder } from '../../operations/admissions.ts';
 import type { OperatorRequest } from '../../operations/operator.ts';
-import { statedName } from '../../sharing/admission.ts';
-import { admissionKeyOf } from '../../sharing/admission-proof.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
-import { networkInvitationText } from '../../sharing/joining-file.ts';
-import { signerCode } from '../../sharing/signer-code.ts';
+import { statedName } from '../../sharing/membership/admission.ts';
+import { admissionKeyOf } from '../../sharing/membership/admission-proof.ts';
+import { networkInvitationText } from '../../sharing/membership/joining-file.ts';
+import { signerCode } from '../../sharing/network/signer-code.ts';
 import type { HeldNetwork } from '../network/renewal.ts';
 
 export async function admit(own: AuthorityOperatorClient, { signer }: HeldNetwork, order: AdmissionOrder) {

@@ -1,6 +1,6 @@
 /** Lets a command act as a network's operator: opens the operator's home, runs one piece of work, and closes the home again. */
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { closing } from '../hosting/open-home.ts';
 import { companyNetwork, renewedNetwork } from '../network/renewal.ts';
 import { type NetworkOperator, openNetworkOperator } from './operator.ts';

@@ -11,7 +11,7 @@ import { toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { OperatorRequest } from '../../operations/operator.ts';
-import { accessFileText } from '../../sharing/access-file.ts';
+import { accessFileText } from '../../sharing/chain/access-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { ownNodeCard } from '../company/node-folder.ts';
 import { companyNetwork } from '../network/renewal.ts';

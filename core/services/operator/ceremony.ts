@@ -4,7 +4,7 @@
  * The operator's own authority service hosts the ceremony and does the long computations.
  */
 import { dirname } from 'node:path';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
@@ -21,8 +21,8 @@ import {
   keysId,
   outcomeSchema,
   tokenSchema,
-} from '../../sharing/ceremony.ts';
-import type { Network, TradeMarket } from '../../sharing/network-file.ts';
+} from '../../sharing/network/ceremony.ts';
+import type { Network, TradeMarket } from '../../sharing/network/network-file.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../ceremony/hosts.ts';
 import { deployKeys, marketWithKeys } from '../ceremony/market.ts';

@@ -9,7 +9,7 @@ import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { type CeremonyWatch, ceremonyFile } from '../../sharing/ceremony.ts';
+import { type CeremonyWatch, ceremonyFile } from '../../sharing/network/ceremony.ts';
 import { ceremonyResponseSchema, givenUpSchema } from '../../sharing/nodes/ceremony.ts';
 import { planInvalid } from '../../sharing/nodes/plan.ts';
 import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';

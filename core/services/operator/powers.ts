@@ -5,20 +5,20 @@
  */
 
 import { Wallet } from 'ethers';
-import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/call-effects.ts';
-import { encodeCall } from '../../adapters/chain/contract-calls.ts';
-import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { EthersTransactionSender, sendAndWait, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
-import { sendOrder } from '../../adapters/chain/membership-orders.ts';
-import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
+import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
+import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/contracts/call-effects.ts';
+import { encodeCall } from '../../adapters/chain/contracts/contract-calls.ts';
+import { isRevokedIn } from '../../adapters/chain/readers/revocation-check.ts';
+import { EthersTransactionSender, sendAndWait, signWith } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
+import { sendOrder } from '../../adapters/chain/validators/membership-orders.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import type { PkgClient } from '../../adapters/http/clients/pkg.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
-import { type Documents, documentFamily } from '../../sharing/documents.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { type Documents, documentFamily } from '../../sharing/documents/documents.ts';
+import type { Network } from '../../sharing/network/network-file.ts';
 import { Majority, openMajority } from '../company/majority.ts';
 import { passPowers } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';

@@ -18,9 +18,7 @@ import {
   type SettlementLineView,
   type SettlementView,
 } from '../../operations/statements.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';
+import { currencyCode, moneyText, type Rates } from '../../sharing/accounting/rates.ts';
 import {
   type Entry,
   type MonthlyStatement,
@@ -34,7 +32,9 @@ import {
   type SettlementLine,
   spanOfMonth,
   type TradePayment,
-} from '../../sharing/settlement.ts';
+} from '../../sharing/accounting/settlement.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import { statementNumberOf, tradingName } from '../network/statement-entries.ts';
 
 const mark = z.strictObject({

@@ -13,9 +13,9 @@ import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
-import type { SignedTransaction } from '../../sharing/chain.ts';
-import { documentFamily } from '../../sharing/documents.ts';
-import type { ApplicationState } from '../../sharing/pkg-messages.ts';
+import type { SignedTransaction } from '../../sharing/chain/chain.ts';
+import { documentFamily } from '../../sharing/documents/documents.ts';
+import type { ApplicationState } from '../../sharing/messages/pkg-messages.ts';
 import type { Majority } from '../company/majority.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
 

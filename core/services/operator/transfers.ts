@@ -5,11 +5,11 @@
  * It could finish the transfer during another step, and would then treat the repeated command as a new payment.
  */
 import { z } from 'zod';
-import { transactionFailed } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { transactionFailed } from '../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../sharing/chain.ts';
-import { type Documents, documentFamily, type StoredDocument } from '../../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../sharing/chain/chain.ts';
+import { type Documents, documentFamily, type StoredDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength, hexUpTo } from '../../sharing/membership/enrolment.ts';
 
 export const transferSchema = z.strictObject({
   raw: hexUpTo(1024),

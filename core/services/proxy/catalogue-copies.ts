@@ -5,7 +5,7 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import { previewHash } from '../../dataset/table/preview.ts';
-import { entityRoles } from '../../sharing/chain-reader.ts';
+import { entityRoles } from '../../sharing/chain/chain-reader.ts';
 import { isListingSigned, openListing, openWithLink, type SignedListing } from '../../sharing/listings/listing.ts';
 import { termsHash } from '../../sharing/trade/terms-of-use.ts';
 import { type CatalogueStore, isOwnersEntry, storeCopiedTerms, storedEntry, storedTerms, storeEntry } from './catalogue.ts';

@@ -8,7 +8,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain/chain-reader.ts';
 import {
   type CatalogueDeployment,
   type CataloguePage,

@@ -10,7 +10,7 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
-import { type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
+import { type InventoryItem, PAGE_ITEMS } from '../../sharing/messages/copies.ts';
 import type { CopyQueue, QueuedItem } from './copy-queue.ts';
 
 export interface Peer {

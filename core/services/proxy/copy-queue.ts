@@ -8,7 +8,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { inTransaction } from '../../adapters/home/service-database.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
-import type { InventoryCursor, InventoryItem } from '../../sharing/copies.ts';
+import type { InventoryCursor, InventoryItem } from '../../sharing/messages/copies.ts';
 
 /** Added in version 7 of the proxy's database. `missing` is 0 while the chain has no record of the item, or the peer does not serve it. */
 export const copyQueueSchema = `

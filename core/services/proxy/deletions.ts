@@ -16,7 +16,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { parseIdentity } from '../../crypto/identity.ts';
 import { secondsView } from '../../operations/shapes.ts';
-import type { ChainDataRecord, ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainDataRecord, ChainEntity, ChainReader } from '../../sharing/chain/chain-reader.ts';
 import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
 import type { Freshness } from '../hosting/service-chain.ts';

@@ -21,8 +21,8 @@ import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { signWithRequestKey } from '../../crypto/request-key.ts';
 import { decodeGrant, type Grant } from '../../crypto/scheme-encodings.ts';
 import { grantHash as hashOfGrant } from '../../crypto/scheme-hashes.ts';
-import { firstRecords, type RecordAddresses } from '../../sharing/chain.ts';
-import type { ChainEntity, ChainGrant, ChainOffer, ChainReader, OfferState } from '../../sharing/chain-reader.ts';
+import { firstRecords, type RecordAddresses } from '../../sharing/chain/chain.ts';
+import type { ChainEntity, ChainGrant, ChainOffer, ChainReader, OfferState } from '../../sharing/chain/chain-reader.ts';
 import {
   type DeletionReceipt,
   deletionReceiptSchema,
@@ -32,7 +32,7 @@ import {
   proxyMessagesVersion,
   type SignedFragment,
   type StoredGrant,
-} from '../../sharing/proxy-messages.ts';
+} from '../../sharing/messages/proxy-messages.ts';
 import { decoded, headerNotRecorded, type ProxyHeaders } from './headers.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';

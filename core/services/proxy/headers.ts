@@ -14,9 +14,9 @@ import { decodeSourceContext } from '../../crypto/context.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
-import { allRecords, type RecordAddresses } from '../../sharing/chain.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
-import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../sharing/proxy-messages.ts';
+import { allRecords, type RecordAddresses } from '../../sharing/chain/chain.ts';
+import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
+import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../sharing/messages/proxy-messages.ts';
 import type { StorageUsage } from './usage.ts';
 
 interface HeadersOptions {

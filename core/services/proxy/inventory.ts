@@ -10,7 +10,7 @@ import { type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
-import { type InventoryItem, type InventoryPage, PAGE_ITEMS } from '../../sharing/copies.ts';
+import { type InventoryItem, type InventoryPage, PAGE_ITEMS } from '../../sharing/messages/copies.ts';
 
 /** Added in version 7 of the proxy's database. The row of a dataset holds the hash of its header. */
 export const inventorySchema = `

@@ -13,7 +13,7 @@ import { type Hex, isHex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { Clock } from '../../base/ports.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain/chain-reader.ts';
 import {
   isLetterOf,
   isReadingProof,

@@ -10,9 +10,15 @@ import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax } from '../../base/limits.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
-import { currentSignatures, type NameEntry, type NameNetwork, nameEntrySchema, validEntry } from '../../sharing/confirmed-name.ts';
-import { NAMES_MAX, type NamePage, PAGE_NAMES } from '../../sharing/name-pages.ts';
+import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
+import {
+  currentSignatures,
+  type NameEntry,
+  type NameNetwork,
+  nameEntrySchema,
+  validEntry,
+} from '../../sharing/membership/confirmed-name.ts';
+import { NAMES_MAX, type NamePage, PAGE_NAMES } from '../../sharing/membership/name-pages.ts';
 import type { CopyKind } from './copier.ts';
 
 /**

@@ -10,7 +10,7 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { partialSuffix } from '../../adapters/system/atomic-file.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { DAY_MS } from '../../base/durations.ts';
-import type { ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainReader } from '../../sharing/chain/chain-reader.ts';
 import { addReadinessRoute, probe, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { ProxyUploads } from './uploads.ts';

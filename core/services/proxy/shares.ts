@@ -15,7 +15,7 @@ import { signWithRequestKey } from '../../crypto/request-key.ts';
 import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { decodeGrant, decodeHeader, decodeProxyShare, encodeFragment, type Grant, type ProxyShare } from '../../crypto/scheme-encodings.ts';
 import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
-import { fragmentStatement, proxyMessagesVersion, proxyShareLabel, type SignedFragment } from '../../sharing/proxy-messages.ts';
+import { fragmentStatement, proxyMessagesVersion, proxyShareLabel, type SignedFragment } from '../../sharing/messages/proxy-messages.ts';
 import { headerNotRecorded, type ProxyHeaders } from './headers.ts';
 import type { ProxyKeys } from './state.ts';
 

@@ -9,8 +9,8 @@ import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type ChainAccount } from '../../crypto/key-derivation.ts';
 import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
 import { type RequestKey, requestKeyFrom } from '../../crypto/request-key.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 
 /** The tables in version 1 of the proxy's database. */
 export const proxySchema = `

@@ -23,7 +23,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { AskedAccess } from '../../operations/destination.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
 import { openProxyKeys } from './state.ts';
 
 const bucketSchema = serviceSettings.safeExtend({

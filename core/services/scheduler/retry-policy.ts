@@ -1,6 +1,6 @@
 /** Decides when a failed background task is retried, and when the user is notified of the failure (docs/spec/background-work.md). */
 import { isAppError } from '../../base/app-error.ts';
-import { transientErrors } from '../../sharing/service-ports.ts';
+import { transientErrors } from '../../sharing/messages/service-ports.ts';
 
 /** The delay before retrying work that is expensive and will probably fail again. */
 export const SLOW_RETRY_MS = 10 * 60_000;

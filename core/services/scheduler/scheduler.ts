@@ -3,7 +3,7 @@
  * task.ts has the timing and error handling of a single task.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { transientErrors } from '../../sharing/service-ports.ts';
+import { transientErrors } from '../../sharing/messages/service-ports.ts';
 import { Task, type TaskOptions, type TaskPorts, type TaskStatus } from './task.ts';
 
 export class Scheduler {

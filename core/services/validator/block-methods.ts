@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { packReceipts } from '../../adapters/chain/packed-receipts.ts';
+import { packReceipts } from '../../adapters/chain/validators/packed-receipts.ts';
 import { blockHeaderBytes, decodeBlockHeader, encodeBlock } from '../../ledger/block.ts';
 import type { StoredBlock } from '../../ledger/chain-verifier.ts';
 import { hash, method } from '../../ledger/ethereum-params.ts';

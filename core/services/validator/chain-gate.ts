@@ -8,8 +8,8 @@ import type { Observer, PeerGate } from '../../adapters/validator/peer-transport
 import type { Hex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { Clock } from '../../base/ports.ts';
-import { isTokenCurrent, isTokenOf, tokenChallenge } from '../../sharing/chain-access.ts';
-import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { isTokenCurrent, isTokenOf, tokenChallenge } from '../../sharing/chain/chain-access.ts';
+import { type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { nodeCardSchema } from '../../sharing/nodes/card.ts';
 import type { Duties } from '../company/duties.ts';
 

@@ -5,8 +5,8 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
-import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import { requireValidators } from '../../adapters/chain/validators/epoch-reader.ts';
+import { ValidatorClient } from '../../adapters/chain/validators/validator-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { askAll, askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
@@ -26,8 +26,8 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import { largestGroup } from '../../sharing/authorities/panel.ts';
-import { issuerAt } from '../../sharing/network-certificates.ts';
-import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { issuerAt } from '../../sharing/network/network-certificates.ts';
+import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { closing, openNewHome } from '../hosting/open-home.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
 import { companyNetwork } from '../network/renewal.ts';

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import { ValidatorClient } from '../../adapters/chain/validators/validator-client.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
-import { type NetworkAuthority, readNetworkFile } from '../../sharing/network-file.ts';
+import { type NetworkAuthority, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { createValidator, openChainOf } from './creation.ts';
 
 /** The timeout for a status request. It can be short, because the validator runs in this process. */

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
 
 const seedsSchema: z.ZodType<Seeds> = z.strictObject({
   number: z.int().min(0),

@@ -15,8 +15,8 @@ import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
-import { type Documents, singleDocument } from '../../sharing/documents.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
+import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 
 const keysSchema = z.strictObject({
   version: z.literal(1),

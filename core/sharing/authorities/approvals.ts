@@ -10,9 +10,9 @@ import { DAY_SECONDS } from '../../base/durations.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { say } from '../../base/sentence.ts';
-import { hexOfLength } from '../enrolment.ts';
-import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
-import { applicantSchema, reasonSchema } from '../pkg-messages.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import { applicantSchema, reasonSchema } from '../messages/pkg-messages.ts';
+import { NETWORK_FILE_BYTES_MAX } from '../network/network-file.ts';
 import { type AuthoritiesCall, callSchema } from './calls.ts';
 
 /** A proposal waits for approvals for at most this long. */

@@ -7,8 +7,8 @@ import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
-import { signDigest, signerOfDigest } from '../signatures.ts';
+import { signDigest, signerOfDigest } from '../chain/signatures.ts';
+import { contractDomain, hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 export const callSchema = z.strictObject({
   target: hexOfLength(20),

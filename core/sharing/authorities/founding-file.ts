@@ -11,9 +11,9 @@ import type { Sentence } from '../../base/sentence.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
-import { noContract } from '../chain.ts';
-import { hexOfLength } from '../enrolment.ts';
-import type { Network } from '../network-file.ts';
+import { noContract } from '../chain/chain.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import type { Network } from '../network/network-file.ts';
 import { marketIdOf, type Proposal, termsId, termsOf } from './changes/document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;

@@ -3,8 +3,8 @@
  * its own service, called an authority. The applicant is admitted once a majority has approved.
  */
 import { assert } from '../../base/assert.ts';
-import { entityRolesAll } from '../chain-reader.ts';
-import type { ApplicationState, ApplicationStatus } from '../pkg-messages.ts';
+import { entityRolesAll } from '../chain/chain-reader.ts';
+import type { ApplicationState, ApplicationStatus } from '../messages/pkg-messages.ts';
 import { largestGroup, type Panel } from './panel.ts';
 
 /** The combined status of an application, and each company's own decision. */

@@ -8,7 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { identityLengthMax } from '../../crypto/identity.ts';
 import type { BoxLabel } from '../../crypto/message-box.ts';
-import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 import { saleFragmentSchema } from '../trade/messages.ts';
 
 export const keyPartRequestSchema = z.strictObject({

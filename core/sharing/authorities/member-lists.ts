@@ -8,10 +8,10 @@
 import { z } from 'zod';
 import { nameSkeleton, withoutJoiners } from '../../base/names.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { entityRoles } from '../chain-reader.ts';
-import { hexOfLength } from '../enrolment.ts';
-import { companyNameSchema } from '../name-messages.ts';
-import { applicantSchema } from '../pkg-messages.ts';
+import { entityRoles } from '../chain/chain-reader.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import { companyNameSchema } from '../membership/name-messages.ts';
+import { applicantSchema } from '../messages/pkg-messages.ts';
 import { largestGroup } from './panel.ts';
 
 export const memberSchema = applicantSchema.extend({ applicantKey: hexOfLength(32) });

@@ -7,8 +7,8 @@ import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import { listed, say } from '../../base/sentence.ts';
-import type { AuthorityCard, Network } from '../network-file.ts';
-import { transientErrors } from '../service-ports.ts';
+import { transientErrors } from '../messages/service-ports.ts';
+import type { AuthorityCard, Network } from '../network/network-file.ts';
 import { approvalsMissing } from './approvals.ts';
 import type { AuthoritiesState } from './reader.ts';
 

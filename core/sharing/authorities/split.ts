@@ -6,8 +6,8 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { ChainReader } from '../chain-reader.ts';
-import type { AuthorityCard, Network } from '../network-file.ts';
+import type { ChainReader } from '../chain/chain-reader.ts';
+import type { AuthorityCard, Network } from '../network/network-file.ts';
 import type { TradeReader } from '../trade/market.ts';
 
 /** Whether the market was deployed before the split. The old PKG is the only judge of such a market. */

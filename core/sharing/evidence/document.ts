@@ -12,7 +12,7 @@ import { say } from '../../base/sentence.ts';
 import { certificateBytesMax, headerBytesMax } from '../../ledger/block.ts';
 import { transactionBytesMax } from '../../ledger/limits.ts';
 import { proofShape } from '../../proofs/proof.ts';
-import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 import { unreadableEvidence } from './refusals.ts';
 
 export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;

@@ -6,9 +6,9 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';
 import { coverageOf } from '../../proofs/conditions/coverage.ts';
+import type { RequirementSlot } from '../../proofs/conditions/requirement.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
-import type { RequirementSlot } from '../../proofs/conditions/words.ts';
-import type { Network } from '../network-file.ts';
+import type { Network } from '../network/network-file.ts';
 import { outlierNotes } from '../trade/stated-outliers.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import type { Evidence } from './document.ts';

@@ -14,7 +14,7 @@ import { type GenesisDocument, genesisHash, parseGenesisDocument } from '../../l
 import { includedItem } from '../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceiptLogs, type Log } from '../../ledger/receipt.ts';
 import { epochAfter, type LedgerEpoch } from '../../ledger/system-transactions.ts';
-import type { Network } from '../network-file.ts';
+import type { Network } from '../network/network-file.ts';
 import { type CertifiedTransaction, canonicalJson, type Evidence, mapSteps, type OwnChainEvidence, type Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
 

@@ -14,13 +14,13 @@ import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
-import { invitationExtrasSchema } from '../admission.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest, signerOfDigest } from '../chain/signatures.ts';
 import { INVITATION_LENGTH_MAX } from '../listings/invitation.ts';
 import { derived } from '../listings/listing.ts';
 import { readTemplate, type Template, templateText } from '../listings/template.ts';
-import { isDigestSignedBy, signDigest, signerOfDigest } from '../signatures.ts';
-import { inGroups, isSameCode } from '../signer-code.ts';
+import { invitationExtrasSchema } from '../membership/admission.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import { inGroups, isSameCode } from '../network/signer-code.ts';
 import { termsSchema } from '../trade/terms-of-use.ts';
 import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 

@@ -13,9 +13,9 @@ import type { Random } from '../../base/ports.ts';
 import { visibleText } from '../../base/visible-text.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type BoxLabel, type MessageKey, messageKeyFrom, openBox, sealBox } from '../../crypto/message-box.ts';
-import { hexOfLength } from '../enrolment.ts';
 import { derived } from '../listings/listing.ts';
 import { templateSchema } from '../listings/template.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import { boxKeyOf, type InvitationKey, invitationIdOf } from './invitation.ts';
 import { CUSTOMER_MACHINES_MAX, DECISIONS_MAX, MACHINE_NAME_MAX, refusalCauses, SECOND_USES_MAX } from './limits.ts';
 

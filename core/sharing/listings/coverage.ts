@@ -7,7 +7,7 @@ import { steadyInterval } from '../../dataset/readings/steady-interval.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import { EMPTY, type Table } from '../../dataset/table/table.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
-import { boundOf, type RequirementSlot } from '../../proofs/conditions/words.ts';
+import { boundOf, type RequirementSlot } from '../../proofs/conditions/requirement.ts';
 import type { Listing } from './listing.ts';
 import { type Cadence, periodRange } from './periods.ts';
 

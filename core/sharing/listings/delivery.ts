@@ -11,7 +11,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import type { PeriodRange } from './periods.ts';
 
 export const DELIVERY_VERSION = 1;

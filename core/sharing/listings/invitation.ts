@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { visibleText } from '../../base/visible-text.ts';
-import { type InvitationExtras, invitationExtrasSchema } from '../admission.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { type InvitationExtras, invitationExtrasSchema } from '../membership/admission.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
 /**

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { fromBigEndian, type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import type { Limits } from './feed-books.ts';
 import { derived } from './listing.ts';
 

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../base/coins.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../proofs/conditions/words.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../proofs/conditions/requirement.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import type { ListingName } from './link.ts';
 import { derived, type Listing, periodNumber } from './listing.ts';
 

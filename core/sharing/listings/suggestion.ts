@@ -9,8 +9,8 @@ import { decimalText, indexOfFact } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { UnusableClaim } from '../../proofs/conditions/encoding.ts';
+import { type Claim, type Requirement, type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { isMet, type KnownColumn, tryColumns } from '../../proofs/conditions/trial.ts';
-import { type Claim, type Requirement, type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.ts';
 import { fitsInOrders } from './order.ts';
 
 /** Widens a range of decimal numbers to multiples of a power of ten. 18.3 to 24.9 becomes 18 to 25, and 183 to 412 becomes 100 to 500. */

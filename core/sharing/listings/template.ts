@@ -17,7 +17,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isConverted, readUnit } from '../../dataset/units/spelling.ts';
 import { columnsAsked, plain } from '../../proofs/conditions/columns-asked.ts';
-import { type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.ts';
+import { type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/requirement.ts';
 import { boundIn, neededValues } from './coverage.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS, recordsWithin } from './deadline.ts';
 import type { ListedFeed, Listing } from './listing.ts';

@@ -13,9 +13,9 @@ import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type RequestKey, requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
-import { firstRecords } from '../chain.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
-import { isDigestSignedBy, signDigest } from '../signatures.ts';
+import { firstRecords } from '../chain/chain.ts';
+import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
+import { contractDomain, hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 import type { CatalogueDeployment } from '../trade/catalogue.ts';
 import { GUEST_BOX_BYTES_MAX, MAILBOXES_MAX, NAMED_MAX, OPENER_BOX_BYTES_MAX, UNNAMED_MAX } from './limits.ts';
 

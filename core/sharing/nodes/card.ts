@@ -11,9 +11,9 @@ import { bareHost } from '../../base/hosts.ts';
 import { proxiesMax } from '../../base/limits.ts';
 import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
-import { hexOfLength } from '../enrolment.ts';
-import { isSameIssuer } from '../network-certificates.ts';
-import { authorityCard, marketProxy, type NetworkNode, networkNode } from '../network-file.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import { isSameIssuer } from '../network/network-certificates.ts';
+import { authorityCard, marketProxy, type NetworkNode, networkNode } from '../network/network-file.ts';
 import { nodeStorageMax, nodeValidatorsMax } from './layout.ts';
 import { nodeUrls } from './urls.ts';
 

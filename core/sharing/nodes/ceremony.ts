@@ -9,6 +9,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import {
   type Ceremony,
   type CeremonyFile,
@@ -21,8 +22,7 @@ import {
   hostedSchema,
   progressSchema,
   usesPublicFile,
-} from '../ceremony.ts';
-import { hexOfLength } from '../enrolment.ts';
+} from '../network/ceremony.ts';
 import { planProgressSchema } from './plan-progress.ts';
 
 export const OWN_CODES_MAX = 128;

@@ -10,7 +10,7 @@ import { say } from '../../base/sentence.ts';
 import { chainIdMax } from '../../ledger/genesis.ts';
 import { changeRequestSchema } from '../authorities/changes/document.ts';
 import { planInvalid } from '../authorities/founding-file.ts';
-import { authorityCard, networkCircuitsSchema } from '../network-file.ts';
+import { authorityCard, networkCircuitsSchema } from '../network/network-file.ts';
 import { type NodeCard, nodeCardSchema } from './card.ts';
 
 const version = z.literal(3);

@@ -2,8 +2,8 @@
  * Updates the network file, which lists a network's services, when a company's node moves to a new address or gets a new root certificate.
  * The entries of the node's authority, storage nodes and chain endpoint change together. Keys, key shares and contracts stay the same.
  */
-import { isSameIssuer } from '../network-certificates.ts';
-import type { NetworkContent, NetworkNode } from '../network-file.ts';
+import { isSameIssuer } from '../network/network-certificates.ts';
+import type { NetworkContent, NetworkNode } from '../network/network-file.ts';
 import { nodeUrls } from './urls.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;

@@ -12,8 +12,8 @@ import { nameSkeleton } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
 import { type ListedValidator, type ValidatorList, validatorListFault } from '../../ledger/validators.ts';
 import { requireDistinct } from '../authorities/changes/list.ts';
-import { noContract } from '../chain.ts';
-import { isSameIssuer, unpinnedEndpoints } from '../network-certificates.ts';
+import { noContract } from '../chain/chain.ts';
+import { isSameIssuer, unpinnedEndpoints } from '../network/network-certificates.ts';
 import {
   type AuthorityCard,
   CHAIN_NODES_MAX,
@@ -22,8 +22,8 @@ import {
   type NetworkNode,
   readNetworkFile,
   type TradeMarket,
-} from '../network-file.ts';
-import { proxiesOfAll } from '../network-proxies.ts';
+} from '../network/network-file.ts';
+import { proxiesOfAll } from '../network/network-proxies.ts';
 import { type NodeCard, networkNodeOf } from './card.ts';
 import { layoutChangeFault, nodeStorageMax, storageLayout, validatorLayout, validatorsEach } from './layout.ts';
 import { movedContent } from './move.ts';

@@ -9,9 +9,9 @@ import type { Hex } from '../../base/bytes.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import type { ValidatorList } from '../../ledger/validators.ts';
 import { withList } from '../authorities/changes/list.ts';
-import { keysId } from '../ceremony.ts';
-import { noContract } from '../chain.ts';
-import type { AuthorityCard, Checkpoint, TradeMarket } from '../network-file.ts';
+import { noContract } from '../chain/chain.ts';
+import { keysId } from '../network/ceremony.ts';
+import type { AuthorityCard, Checkpoint, TradeMarket } from '../network/network-file.ts';
 import type { Consents, NetworkState } from './plan.ts';
 import { type PlanEffects, type SharedContent, sharedContentOf, withAccount } from './plan-effects.ts';
 

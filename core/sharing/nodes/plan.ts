@@ -14,10 +14,10 @@ import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
 import { APPROVAL_SECONDS } from '../authorities/approvals.ts';
 import { pieceSchema } from '../authorities/changes/document.ts';
-import { ceremonyFile } from '../ceremony.ts';
-import { hexOfLength } from '../enrolment.ts';
-import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
-import { inGroups } from '../signer-code.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import { ceremonyFile } from '../network/ceremony.ts';
+import { NETWORK_FILE_BYTES_MAX } from '../network/network-file.ts';
+import { inGroups } from '../network/signer-code.ts';
 import { nodeCardSchema } from './card.ts';
 import { planProgressSchema } from './plan-progress.ts';
 

@@ -10,8 +10,8 @@ import { tryParseJson } from '../../base/json.ts';
 import type { Random } from '../../base/ports.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type BoxLabel, boxOverheadBytes, type MessageKey, messageKeyFrom, openBox, sealBox } from '../../crypto/message-box.ts';
-import { hexOfLength } from '../enrolment.ts';
 import { derived } from '../listings/listing.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 
 const INNER_KEY_BYTES = 32;
 

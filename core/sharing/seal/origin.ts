@@ -7,9 +7,9 @@ import { hashMessage } from 'ethers/hash';
 import { fromHex, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
 import { derived, listingIdOf } from '../listings/listing.ts';
-import { isDigestSignedBy, signDigest } from '../signatures.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import { type CheckedSeal, type SealPurpose, sealPurposeSchema } from './purpose.ts';
 
 const originSchema = sealPurposeSchema.extend({ signature: hexOfLength(65) });

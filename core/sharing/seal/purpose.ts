@@ -4,7 +4,7 @@
  * This file defines the purpose, and compares it with what a reader expects (docs/spec/sealed-shares.md).
  */
 import { z } from 'zod';
-import { hexOfLength } from '../enrolment.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import { outliersField } from '../trade/stated-outliers.ts';
 
 /** The reason that is given if the owner has not signed the data for the expected purpose. Stored purchases contain this exact text. */

@@ -10,9 +10,9 @@ import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { firstRecords, type RecordAddresses } from '../chain.ts';
-import { contractDomain, hexOfLength } from '../enrolment.ts';
-import { isDigestSignedBy, signDigest } from '../signatures.ts';
+import { firstRecords, type RecordAddresses } from '../chain/chain.ts';
+import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
+import { contractDomain, hexOfLength } from '../membership/enrolment.ts';
 import { listingDescriptionSchema } from './listing.ts';
 
 export const LISTING_BYTES_MAX = 8192;

@@ -1,5 +1,5 @@
 /** Implements the market's rule for exclusive sales: a dataset has either many buyers or one exclusive buyer. */
-import { isPast } from '../terms.ts';
+import { isPast } from './deadline.ts';
 import type { DatasetUse, RequestTerms } from './market.ts';
 
 /**

@@ -13,7 +13,7 @@ import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { Header } from '../../crypto/scheme-algebra.ts';
 import { decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../crypto/scheme-hashes.ts';
-import type { ChainDataRecord } from '../chain-reader.ts';
+import type { ChainDataRecord } from '../chain/chain-reader.ts';
 
 /** The chain id, and the address of the contract that stores the records of datasets. */
 export interface RecordDeployment {

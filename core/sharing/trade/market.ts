@@ -4,7 +4,7 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
-import type { TimelineEntry } from '../timeline.ts';
+import type { TimelineEntry } from '../chain/timeline.ts';
 
 /** States of an offer, in the contract's order. */
 export const saleStates = ['none', 'open', 'sold', 'paid', 'at-fault', 'no-verdict', 'unsold'] as const;

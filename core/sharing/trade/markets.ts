@@ -7,7 +7,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { TradeMarket } from '../network-file.ts';
+import type { TradeMarket } from '../network/network-file.ts';
 import { exclusiveConflict } from './exclusivity.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 

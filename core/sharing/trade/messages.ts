@@ -8,8 +8,8 @@ import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
-import { isDigestSignedBy, signDigest } from '../signatures.ts';
+import { isDigestSignedBy, signDigest } from '../chain/signatures.ts';
+import { contractDomain, hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
 export const tradeMessagesVersion = 2;
 const version = z.literal(tradeMessagesVersion);

@@ -2,12 +2,12 @@
  * Lets a program verify a recorded offer again, by repeating the computations of the market contract (contracts/TradeMarket.sol): the
  * public inputs of the offer's proof, and which storage nodes have signed a receipt (a promise to deliver).
  * The market's events contain neither the proof nor the receipts, so callers read them from the offer's transaction, with `decodeOfferCall`
- * in core/adapters/chain/trade-calls.ts.
+ * in core/adapters/chain/contracts/trade-calls.ts.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { tradeBinding, tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import type { ContractProof } from '../../proofs/proof.ts';
-import type { TradeMarket } from '../network-file.ts';
+import type { TradeMarket } from '../network/network-file.ts';
 import { isReceiptOf } from './messages.ts';
 
 /** A proof of the circuit `requirement`, with the public inputs that its sender chooses. */

@@ -5,8 +5,8 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import { isFineRounding, precisionOf, roundingNote, timeStepOf } from '../../dataset/table/rounding.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
-import type { Requirement } from '../../proofs/conditions/words.ts';
 import { outlierNotes, type StatedOutliers } from './stated-outliers.ts';
 import { listedIn, type StatedRounding } from './stated-rounding.ts';
 

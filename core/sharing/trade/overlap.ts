@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 
 /** A footprint describes which readings a dataset holds, without their values. */
 export const footprintShape = z.strictObject({

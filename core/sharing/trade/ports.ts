@@ -5,12 +5,12 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
-import type { NameEntry } from '../confirmed-name.ts';
 import type { ListingPage, SignedListing } from '../listings/listing.ts';
 import type { Letter, MailboxAddress, MailboxState } from '../mailboxes/letter.ts';
-import type { NamePage } from '../name-pages.ts';
-import type { SignedFragment } from '../proxy-messages.ts';
-import type { PkgPort, ProxyPort } from '../service-ports.ts';
+import type { NameEntry } from '../membership/confirmed-name.ts';
+import type { NamePage } from '../membership/name-pages.ts';
+import type { SignedFragment } from '../messages/proxy-messages.ts';
+import type { PkgPort, ProxyPort } from '../messages/service-ports.ts';
 import type { CataloguePage, Entry } from './catalogue.ts';
 
 /** One proxy of a market. */

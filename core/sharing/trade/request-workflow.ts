@@ -8,11 +8,11 @@ import { AppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
-import { parseRequirement, type Requirement, serializeForPublishing } from '../../proofs/conditions/words.ts';
+import { parseRequirement, type Requirement, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
-import { documentFamily } from '../documents.ts';
-import { hexOfLength } from '../enrolment.ts';
-import type { Machine } from '../workflow.ts';
+import { documentFamily } from '../documents/documents.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
+import type { Machine } from '../workflows/workflow.ts';
 import type { TradeTools } from './tools.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);

@@ -1,6 +1,6 @@
 /** Finds the prices that buyers paid for similar requests. */
 import { unitInSi } from '../../dataset/table/units.ts';
-import type { Requirement } from '../../proofs/conditions/words.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
 
 /** A published request. `paid` is the number of offers for this request that ended with a payment to the owner. */
 export interface PastRequest {

@@ -12,9 +12,9 @@ import { type Licence, licenceNames, licences, TERMS_LENGTH_MAX } from '../../ba
 import { visibleText } from '../../base/visible-text.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
-import { PUBLISHED_JSON_BYTES_MAX, serializeForPublishing } from '../../proofs/conditions/words.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { PUBLISHED_JSON_BYTES_MAX, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
 import type { Delivery } from '../listings/delivery.ts';
+import { hexOfLength } from '../membership/enrolment.ts';
 import type { PreviewClaim } from './preview-claim.ts';
 import { outliersField } from './stated-outliers.ts';
 import type { StatedPrice } from './stated-price.ts';

@@ -3,7 +3,7 @@
  * The command line, the services and the app's window all use these rules.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
-import { isPast } from '../terms.ts';
+import { isPast } from './deadline.ts';
 import type { MarketOutcome, SaleState } from './market.ts';
 
 export type TradeSide = 'owner' | 'buyer';

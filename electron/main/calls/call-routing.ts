@@ -15,7 +15,7 @@ import { isNamedAsData } from '../../../core/dataset/import/formats/file-names.t
 import { type AboutView, type CallResponse, subjectLengthMax } from '../../../core/operations/shapes.ts';
 import { sideOfStep, type TradeStep } from '../../../core/operations/trade-steps.ts';
 import { responseOf } from '../../../core/services/hosting/link.ts';
-import { invitationFileName } from '../../../core/sharing/joining-file.ts';
+import { invitationFileName } from '../../../core/sharing/membership/joining-file.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../ipc-contract.ts';
 import type { FileView } from '../../views.ts';
 import type { TaskRun, Tasks } from '../services/tasks.ts';

@@ -4,8 +4,8 @@
  * So these handlers report the largest jump, and confirm the clock in all folders.
  */
 import { confirmClock, jumpedDaysIn } from '../../../core/services/hosting/clock-jumps.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
-import type { UserFolders } from '../places.ts';
 import type { MainHandlers } from './call-routing.ts';
 
 export function clockHandlers({ installation, places }: { installation: Installation; places: UserFolders }): MainHandlers {

@@ -9,7 +9,7 @@ import type { QueuedListing, QueuedShare, SaleOutcome } from '../../../core/oper
 import type { ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import { isListed, requireAgreedPlan, requireSameListing } from '../../../core/services/member/selling/queue/agreement.ts';
-import { transientErrors } from '../../../core/sharing/service-ports.ts';
+import { transientErrors } from '../../../core/sharing/messages/service-ports.ts';
 import type { Tasks } from '../services/tasks.ts';
 import type { CallContext } from './call-routing.ts';
 import { withOutlets } from './outlet-calls.ts';

@@ -12,10 +12,10 @@ import { readSchedule } from '../../../core/services/company/backup-schedule.ts'
 import type { Handlers } from '../../../core/services/hosting/link.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
+import type { UserFolders } from '../folders.ts';
 import { passphraseProblem } from '../lock/phrase-checks.ts';
 import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
-import type { UserFolders } from '../places.ts';
 import type { Copies } from '../profiles/copies.ts';
 import { delegateHome, delegateKey } from '../profiles/delegate-key.ts';
 import type { Delegates } from '../profiles/delegates.ts';

@@ -4,7 +4,7 @@
  * Invariant: that secret goes only from the operator's process to the profile's background process (the delegate), which writes the file.
  */
 import { verbatim } from '../../../core/base/sentence.ts';
-import type { Call } from '../../../core/services/member/work/member.ts';
+import type { Call } from '../../../core/services/member/work/member-context.ts';
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';

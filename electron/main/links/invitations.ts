@@ -12,9 +12,9 @@ import type { OperationName, RequestOf, ResponseOf } from '../../../core/operati
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import { claimedReaders } from '../../../core/services/member/market/shares/readers.ts';
 import { fleetInvitationText, readFleetInvitation, requireMakerCode } from '../../../core/sharing/fleets/invitation.ts';
-import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
+import { readJoiningFile } from '../../../core/sharing/membership/joining-file.ts';
 import {
   type ClaimedSeal,
   events,
@@ -23,9 +23,9 @@ import {
   type PendingInvitationView,
 } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
-import type { UserFolders } from '../places.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
 import type { Services } from '../services/supervisor.ts';

@@ -5,7 +5,7 @@
  */
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../core/operations/operator.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
-import type { Admission } from '../../../core/sharing/admission.ts';
+import type { Admission } from '../../../core/sharing/membership/admission.ts';
 import { type Installation, SAVED_INVITATIONS_MAX } from '../installation/installation.ts';
 import type { Networks } from '../networks/networks.ts';
 import type { Services } from '../services/supervisor.ts';

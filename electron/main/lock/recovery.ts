@@ -11,8 +11,8 @@ import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
-import type { UserFolders } from '../places.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
 import { phraseProblem } from './phrase-checks.ts';
 

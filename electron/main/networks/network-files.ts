@@ -9,12 +9,12 @@ import { AppError } from '../../../core/base/app-error.ts';
 import { tryParseJson } from '../../../core/base/json.ts';
 import { decodeText } from '../../../core/base/typed-text.ts';
 import { type ListedValidatorView, listedValidatorView } from '../../../core/operations/operator-views.ts';
-import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
-import type { Network } from '../../../core/sharing/network-file.ts';
+import { readJoiningFile } from '../../../core/sharing/membership/joining-file.ts';
+import type { Network } from '../../../core/sharing/network/network-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 import { unreadable } from '../calls/file-tokens.ts';
 
-const reader = () => import('../../../core/sharing/network-file.ts');
+const reader = () => import('../../../core/sharing/network/network-file.ts');
 
 /** Verifies a network file and returns the network and its signer. @throws AppError `NETWORK_FILE_*` */
 export async function networkOf(text: string) {

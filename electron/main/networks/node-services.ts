@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../../core/base/json.ts';
 import type { RoleName } from '../../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../../views.ts';
-import type { UserFolders } from '../places.ts';
+import type { UserFolders } from '../folders.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
 
 interface NodePorts {

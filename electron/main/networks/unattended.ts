@@ -18,8 +18,8 @@ import { scheduleView } from '../../../core/services/company/backup-schedule.ts'
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
 import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation, NetworkRecord } from '../installation/installation.ts';
-import type { UserFolders } from '../places.ts';
 import type { Services } from '../services/supervisor.ts';
 import { holdsNode, storageNumbersIn } from './node-services.ts';
 

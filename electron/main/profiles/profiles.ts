@@ -10,15 +10,15 @@ import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts
 import { say } from '../../../core/base/sentence.ts';
 import type { AdmissionView, RoleRequestView } from '../../../core/operations/identity.ts';
 import { address, applicationIdText, type RoleName, roleName } from '../../../core/operations/shapes.ts';
-import type { Admission } from '../../../core/sharing/admission.ts';
+import type { Admission } from '../../../core/sharing/membership/admission.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
 import { confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
 import { networkOf } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
-import type { UserFolders } from '../places.ts';
 import { askOnce } from '../services/short-lived-service.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';

@@ -11,10 +11,10 @@ import { networkDefaults } from '../../../core/base/defaults.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 import { sampleData, sampleNetworkName } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
+import { sampleFile, type UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import { markUnfinished } from '../installation/unfinished-folders.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
-import { sampleFile, type UserFolders } from '../places.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Profiles } from './profiles.ts';
 

@@ -2,7 +2,7 @@
 
 import { app, MessageChannelMain, utilityProcess } from 'electron';
 import { executableVariable } from '../../../core/adapters/system/own-process.ts';
-import { serviceProgram } from '../places.ts';
+import { serviceProgram } from '../folders.ts';
 import type { ServicePorts, ServiceProcess } from './supervisor.ts';
 
 /** Returns the environment variables for a service. The result omits variables that change Node's behaviour. */

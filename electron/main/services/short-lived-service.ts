@@ -3,8 +3,8 @@ import { utilityProcess } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
-import { serviceLabel } from '../../service-words.ts';
-import { serviceProgram } from '../places.ts';
+import { serviceLabel } from '../../service-text.ts';
+import { serviceProgram } from '../folders.ts';
 import { environment, utilityProcesses } from './service-forks.ts';
 
 /** `log` receives the process's log lines. `handlers` handles the calls that the process makes to the main process. */

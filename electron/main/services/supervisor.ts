@@ -11,7 +11,7 @@ import { english, say, sentenceOf } from '../../../core/base/sentence.ts';
 import { type ErrorView, errorView } from '../../../core/operations/shapes.ts';
 import { type Handlers, Link, type Port, viewOfError } from '../../../core/services/hosting/link.ts';
 import { operatorEvents } from '../../operator-events.ts';
-import { serviceLabel } from '../../service-words.ts';
+import { serviceLabel } from '../../service-text.ts';
 import type { ServiceKind, ServiceView } from '../../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
 

@@ -11,7 +11,7 @@ import { responseOf } from '../../../core/services/hosting/link.ts';
 import { type SecretPurpose, secretContract, secretPurpose } from '../../ipc-contract.ts';
 import type { SettingsView } from '../../views.ts';
 import { handleWindowCalls, type WindowCalls } from '../calls/router.ts';
-import { preloadScript, rendererFolder } from '../places.ts';
+import { preloadScript, rendererFolder } from '../folders.ts';
 import { pageUrl, serveApp } from './app-protocol.ts';
 import { applySessionRules } from './content-rules.ts';
 import { backgroundColor, webPreferences, windowIcon } from './window-frame.ts';

@@ -2,7 +2,7 @@
 import { Menu, Tray } from 'electron';
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import type { AppView, CollectingCounts } from '../../views.ts';
-import { iconFile } from '../places.ts';
+import { iconFile } from '../folders.ts';
 
 export interface TrayPorts {
   /** Translates into the user's language. */

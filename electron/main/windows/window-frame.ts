@@ -3,7 +3,7 @@
  * The main window opens before the rest of the app's code loads, so this file must import as little as possible.
  */
 import { BrowserWindow, nativeTheme, screen } from 'electron';
-import { iconFile, preloadScript } from '../places.ts';
+import { iconFile, preloadScript } from '../folders.ts';
 import { pageUrl } from './app-protocol.ts';
 import { chosenTheme, readSavedBounds, readSavedScreen, smallestWindow, type WindowBounds } from './window-state-file.ts';
 

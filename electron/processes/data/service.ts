@@ -19,7 +19,7 @@ import { PendingReadingProofs } from '../../../core/services/data/readings-left.
 import { sampleTrials } from '../../../core/services/data/samples.ts';
 import { exportFile } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
-import { hexOfLength } from '../../../core/sharing/enrolment.ts';
+import { hexOfLength } from '../../../core/sharing/membership/enrolment.ts';
 import { contract } from '../../ipc-contract.ts';
 import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';

@@ -17,7 +17,7 @@ import {
   takeCopy,
 } from '../../../core/services/member/selling/copies/delegate-copies.ts';
 import { copyGrant, datasetIds } from '../../../core/services/member/selling/copies/messages.ts';
-import type { Call } from '../../../core/services/member/work/member.ts';
+import type { Call } from '../../../core/services/member/work/member-context.ts';
 import { outletHandlers } from '../outlet-handlers.ts';
 
 /**

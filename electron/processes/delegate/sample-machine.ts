@@ -9,7 +9,7 @@ import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
-import type { Call } from '../../../core/services/member/work/member.ts';
+import type { Call } from '../../../core/services/member/work/member-context.ts';
 
 export const name = 'Sample machine (replay)';
 const stepMs = 10_000;

@@ -14,7 +14,7 @@ import { type CallContext, type Handlers, viewOfError } from '../../../core/serv
 import { savePreset } from '../../../core/services/member/data/datasets/import-presets.ts';
 import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/services/member/membership/delegates/creation.ts';
 import { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
-import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/work/member-context.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, operationHandlers, prepareHosting } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';

@@ -11,7 +11,7 @@ import { linkRunner } from '../../../core/services/data/files.ts';
 import { parseTableWorkArgs, tableFoldersOf, tableWork } from '../../../core/services/data/table-work.ts';
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workers } from '../../../core/services/member/home/world.ts';
-import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
+import type { TransferOptions } from '../../../core/sharing/messages/service-ports.ts';
 
 type FirstFiles = Awaited<ReturnType<Workers['openFirstFiles']>>;
 

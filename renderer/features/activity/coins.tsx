@@ -6,7 +6,7 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, Figures, formatCoins, Total, usePersonName } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 
 /** Screens that show a balance must poll it, because a transfer of coins causes no event. */
 export const balancePolling = { everyMs: 15_000 };

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { ListingView } from '../../../core/operations/catalogue.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';

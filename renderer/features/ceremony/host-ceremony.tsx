@@ -5,7 +5,7 @@
 
 import { useState } from 'react';
 import type { CeremonyView } from '../../../core/operations/network.ts';
-import { publicFiles } from '../../../core/sharing/public-files.ts';
+import { publicFiles } from '../../../core/sharing/network/public-files.ts';
 import type { FileView, OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

@@ -2,7 +2,7 @@
 import { Archive, ArchiveRestore, Pencil, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
-import { DATASET_NAME_LENGTH_MAX } from '../../../core/sharing/dataset-record.ts';
+import { DATASET_NAME_LENGTH_MAX } from '../../../core/sharing/datasets/dataset-record.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {

@@ -8,7 +8,7 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Row, Select, Stack } from '../../ui/index.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { rangesAsked } from '../open-requests/matching.ts';
 import { NewPart } from '../parts/make-part.tsx';
 import { emptyPartDraft, typedTime, zoneOfDataset } from '../parts/part-draft.ts';

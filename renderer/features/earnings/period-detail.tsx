@@ -22,7 +22,7 @@ import {
   usePage,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { EarningsTrend } from './monthly-trend.tsx';
 
 export type PeriodSums = ResponseOf<'offer.earnings'>[number];

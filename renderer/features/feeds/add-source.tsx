@@ -8,7 +8,7 @@ import { useLocation } from 'wouter';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { machineRoute } from '../../app/places.ts';
+import { machineRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { FileChoice, KeyValueList, RadioCards, Select, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';

@@ -4,7 +4,7 @@
  */
 import { readCount } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedView } from '../../../core/operations/feeds.ts';
-import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { type ColumnDraft, type Completeness, completenessChoice, rangesOf, withRanges } from './feed-draft.ts';
 

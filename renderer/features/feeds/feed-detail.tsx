@@ -8,7 +8,7 @@ import { useState } from 'react';
 import { Link } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call, useAction, useCall } from '../../api/client.ts';
-import { sourceRoute } from '../../app/places.ts';
+import { sourceRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';

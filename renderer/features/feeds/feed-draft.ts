@@ -17,7 +17,7 @@ import {
 } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
-import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { Template, TemplateColumn } from '../../../core/sharing/listings/template.ts';
 import { type SeriesAnswers, seriesFit } from '../../../core/sharing/listings/template-series.ts';
 import { readableTitles } from '../../model/readable-titles.ts';

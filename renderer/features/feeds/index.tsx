@@ -6,8 +6,8 @@
 import { useState } from 'react';
 import { Redirect, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
+import { machineRoute, routeOfFeed, sourceRoute, supplyRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { machineRoute, routeOfFeed, sourceRoute, supplyRoute } from '../../app/places.ts';
 import { routePart, textOfPart } from '../../model/route-part.ts';
 import { Query } from '../../ui/index.ts';
 import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';

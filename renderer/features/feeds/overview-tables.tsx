@@ -5,7 +5,7 @@
 import { useLocation } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
-import { routeOfFeed, sourceRoute } from '../../app/places.ts';
+import { routeOfFeed, sourceRoute } from '../../app/item-routes.ts';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import { Count, type DataColumn, DataTable, matches, Time, TitleCell, Total } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';

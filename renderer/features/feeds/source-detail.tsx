@@ -9,7 +9,7 @@ import { useLocation } from 'wouter';
 import { DAY_MS } from '../../../core/base/durations.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
-import { machineRoute } from '../../app/places.ts';
+import { machineRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { readableTitles } from '../../model/readable-titles.ts';

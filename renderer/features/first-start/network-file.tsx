@@ -5,7 +5,7 @@
 
 import { useState } from 'react';
 import type { TrustView } from '../../../core/operations/network.ts';
-import { signerCode } from '../../../core/sharing/signer-code.ts';
+import { signerCode } from '../../../core/sharing/network/signer-code.ts';
 import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { errorViewOf, useAction, useCall } from '../../api/client.ts';

@@ -5,7 +5,7 @@
 import { useState } from 'react';
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { HealthEntryView } from '../../../core/operations/health.ts';
-import { fleetRoute, routeOf } from '../../app/places.ts';
+import { fleetRoute, routeOf } from '../../app/item-routes.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, LinkButton, Notice, Row, Time } from '../../ui/index.ts';

@@ -3,7 +3,7 @@
 import { roundsToZero } from '../../../core/base/coins.ts';
 import { monthOf } from '../../../core/operations/offer-states.ts';
 import type { RoleName } from '../../../core/operations/shapes.ts';
-import { monthOf as utcMonthOf } from '../../../core/sharing/settlement.ts';
+import { monthOf as utcMonthOf } from '../../../core/sharing/accounting/settlement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, type Figure, Figures, Stack, Text, Total } from '../../ui/index.ts';

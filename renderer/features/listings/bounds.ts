@@ -5,7 +5,7 @@
  */
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
-import { boundOf, type Claim, type RequirementSlot } from '../../../core/proofs/conditions/words.ts';
+import { boundOf, type Claim, type RequirementSlot } from '../../../core/proofs/conditions/requirement.ts';
 
 /** Each bound has the name of the statistic (a claim's `fact`) that it limits. Only `greatest` is an upper bound. */
 export type Bound = 'least' | 'greatest' | 'values';

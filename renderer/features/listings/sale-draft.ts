@@ -3,7 +3,7 @@ import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts'
 import type { Admitted, OwnListingView } from '../../../core/operations/listings.ts';
 import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../core/operations/table.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { type TypedBounds, withBounds } from './bounds.ts';

@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OwnListingView } from '../../../core/operations/listings.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { type Task, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';

@@ -5,7 +5,7 @@
 import { useState } from 'react';
 import type { MachineItemView } from '../../../core/operations/machines.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
-import { sourceRoute } from '../../app/places.ts';
+import { sourceRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Notice, Page, PageHeader } from '../../ui/index.ts';
 import { AddressStep } from './address-step.tsx';

@@ -22,7 +22,7 @@ import {
   usePage,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { OfferBadge } from './offer-badge.tsx';
 import { OfferDetail } from './offer-detail.tsx';
 import { rateDayOf } from './rate-day.ts';

@@ -2,7 +2,7 @@
 
 import { isDeleted } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { isPast } from '../../../core/sharing/terms.ts';
+import { isPast } from '../../../core/sharing/trade/deadline.ts';
 import { nextTurn } from '../../../core/sharing/trade/turn.ts';
 
 /** Everything that a buyer can do with an offer. */

@@ -11,7 +11,7 @@ import { sureSpelling } from '../../../core/dataset/units/spelling.ts';
 import type { ListedView, ListingView } from '../../../core/operations/catalogue.ts';
 import type { RequirementDescriptionView, TermsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
-import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { type InspectionView, sampleData } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 import { type ColumnDraft, emptyDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, readDraft } from './request-draft.ts';

@@ -12,7 +12,7 @@ import type { Slot } from '../../model/requirement-sentence.ts';
 import { Notice, Stack, Text } from '../../ui/index.ts';
 import { usePrecisionText } from '../previews/precision.ts';
 import { isProved } from './buyer-turn.ts';
-import { useConditionsText } from './request-words.ts';
+import { useConditionsText } from './request-text.ts';
 
 /**
  * Lists the columns that the owner's proof covers, each with the precision of its values and with the requested bounds in the column's own

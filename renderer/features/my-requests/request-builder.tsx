@@ -4,7 +4,7 @@
  */
 import { type ReactNode, useState } from 'react';
 import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { SAMPLES_MAX } from '../../../electron/views.ts';

@@ -3,7 +3,7 @@
 import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
 import type { RequirementView } from '../../../core/operations/requests.ts';
-import { isPast } from '../../../core/sharing/terms.ts';
+import { isPast } from '../../../core/sharing/trade/deadline.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -29,7 +29,7 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { ConditionRows } from '../open-requests/conditions.tsx';
-import { MisreadRequest } from '../open-requests/request-words.tsx';
+import { MisreadRequest } from '../open-requests/request-text.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { useSavingAll } from '../received/saving.tsx';
 import { checkName } from './check-choice.tsx';
@@ -37,7 +37,7 @@ import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
 import { OfferComparison } from './offer-comparison.tsx';
-import { useRequestTitle } from './request-words.ts';
+import { useRequestTitle } from './request-text.ts';
 import { SimilarPrices } from './similar-prices.tsx';
 
 /** If `offerId` is set, the pane scrolls to that offer. */

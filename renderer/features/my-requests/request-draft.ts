@@ -15,7 +15,7 @@ import type { RequirementDescriptionView } from '../../../core/operations/reques
 import { publicationLimits } from '../../../core/operations/requests.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { exactDecimal, formatRounded } from '../../../core/proofs/conditions/in-unit.ts';
-import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';

@@ -6,7 +6,7 @@ import { Plus, Trash2 } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { LARGE_ROWS, provingAsked } from '../../../core/proofs/conditions/proving-time.ts';
-import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';

@@ -19,8 +19,8 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useRequestText } from '../open-requests/request-words.tsx';
-import { useRequestTitle } from './request-words.ts';
+import { useRequestText } from '../open-requests/request-text.tsx';
+import { useRequestTitle } from './request-text.ts';
 
 export function RequestList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('my-requests');

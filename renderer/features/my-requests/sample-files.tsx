@@ -7,7 +7,7 @@ import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { boundText, foundText } from '../../model/requirement-sentence.ts';
 import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
 import styles from './request-builder.module.css';
-import { useConditionsText } from './request-words.ts';
+import { useConditionsText } from './request-text.ts';
 
 interface SampleProps {
   readonly files: readonly FileView[];

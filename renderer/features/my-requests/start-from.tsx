@@ -21,11 +21,11 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useRequestText } from '../open-requests/request-words.tsx';
+import { useRequestText } from '../open-requests/request-text.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import { type Start, startFromFile, startFromRequest } from './draft-sources.ts';
 import styles from './request-builder.module.css';
-import { useRequestTitle } from './request-words.ts';
+import { useRequestTitle } from './request-text.ts';
 
 export function StartFrom({
   start,

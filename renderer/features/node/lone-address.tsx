@@ -3,7 +3,7 @@
  * If the network's services still run separately, each on its own port, the section offers to combine them into a node with a single port.
  */
 import type { OutsideReach } from '../../../core/operations/network-health.ts';
-import { addressWarning } from '../../../core/sharing/address-warning.ts';
+import { addressWarning } from '../../../core/sharing/network/address-warning.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';

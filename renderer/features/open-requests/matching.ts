@@ -6,7 +6,7 @@
 import type { ColumnView } from '../../../core/operations/datasets.ts';
 import type { DryRunView, OpenRequestView, RequirementDescriptionView, RequirementView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
-import { isPast } from '../../../core/sharing/terms.ts';
+import { isPast } from '../../../core/sharing/trade/deadline.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
 /** Returns why the user cannot offer any dataset for this request, or null if offers are possible. */

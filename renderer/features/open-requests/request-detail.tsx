@@ -5,12 +5,12 @@ import { useTexts } from '../../app/texts.ts';
 import { Amount, DetailPane, Due, KeyValueList, Notice, Price, Query, Time, usePersonName, usePriceText } from '../../ui/index.ts';
 import { checkName } from '../my-requests/check-choice.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { Party } from '../names/party.tsx';
 import { DatasetMatch } from './dataset-match.tsx';
 import { UntriedConditions } from './dry-run.tsx';
 import { closedBecause } from './matching.ts';
-import { MisreadRequest } from './request-words.tsx';
+import { MisreadRequest } from './request-text.tsx';
 
 /** If `datasetId` is set, only that dataset is matched. */
 export function RequestDetail({

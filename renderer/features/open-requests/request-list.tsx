@@ -25,9 +25,9 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { RequestDetail } from './request-detail.tsx';
-import { useRequestText } from './request-words.tsx';
+import { useRequestText } from './request-text.tsx';
 
 const filters = ['all', 'can-meet', 'offered'] as const;
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;

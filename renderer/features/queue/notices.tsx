@@ -7,7 +7,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { QueueEntryView } from '../../../core/operations/queue.ts';
 import type { ErrorView } from '../../../core/operations/shapes.ts';
-import { transientErrors } from '../../../core/sharing/service-ports.ts';
+import { transientErrors } from '../../../core/sharing/messages/service-ports.ts';
 import { call } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Notice, toast, toastError } from '../../ui/index.ts';

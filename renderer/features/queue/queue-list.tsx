@@ -3,7 +3,7 @@
  * Each entry has its state and, where possible, a button to cancel or open it.
  */
 import type { QueueEntryView } from '../../../core/operations/queue.ts';
-import { shareRoute } from '../../app/places.ts';
+import { shareRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Card, ErrorPanel, LinkButton, StateBadge } from '../../ui/index.ts';
 import styles from '../tasks/tasks.module.css';

@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
-import { fleetRoute } from '../../app/places.ts';
+import { fleetRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';

@@ -7,12 +7,12 @@ import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
-import { fleetRoute } from '../../app/places.ts';
+import { fleetRoute } from '../../app/item-routes.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
 import { FleetBadge } from '../fleets/fleet-badge.tsx';
 import { HealthBadge } from '../listings/health.tsx';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { receivedName } from './received-name.ts';
 

@@ -23,7 +23,7 @@ import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { rateDayOf } from '../my-offers/rate-day.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Doubts, LocalizedLines, Outliers } from '../my-requests/offer-notes.tsx';
-import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-text.ts';
 import { useConfirmation } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 

@@ -12,7 +12,7 @@ import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
-import { useConditionsText } from '../my-requests/request-words.ts';
+import { useConditionsText } from '../my-requests/request-text.ts';
 import { LINES_MAX } from './received-origin.tsx';
 
 /**

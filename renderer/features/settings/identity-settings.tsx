@@ -6,7 +6,7 @@ import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { visibleText } from '../../../core/base/visible-text.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
-import { enrolmentBatchMax } from '../../../core/sharing/enrolment.ts';
+import { enrolmentBatchMax } from '../../../core/sharing/membership/enrolment.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';

@@ -5,7 +5,7 @@
 
 import { roundedCoins } from '../../../core/base/coins.ts';
 import type { OwnMonth, SettlementLineView } from '../../../core/operations/statements.ts';
-import { isZeroMoney } from '../../../core/sharing/rates.ts';
+import { isZeroMoney } from '../../../core/sharing/accounting/rates.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, formatCoins, formatMoney, type KeyValue } from '../../ui/index.ts';
 

@@ -4,7 +4,7 @@
  */
 import { shownObstacle } from '../../../core/operations/share-obstacle.ts';
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
-import { shareRoute } from '../../app/places.ts';
+import { shareRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, formatTime, Notice, type Tone, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';

@@ -7,7 +7,7 @@ import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
-import { supplyRoute } from '../../app/places.ts';
+import { supplyRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
 import {

@@ -6,9 +6,9 @@
 import { type SubmitEvent, useState } from 'react';
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
-import { signerCode } from '../../../core/sharing/signer-code.ts';
+import { signerCode } from '../../../core/sharing/network/signer-code.ts';
 import { type Action, call, useAction, useCall } from '../../api/client.ts';
-import { feedRoute } from '../../app/places.ts';
+import { feedRoute } from '../../app/item-routes.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Button,

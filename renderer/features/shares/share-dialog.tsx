@@ -10,7 +10,7 @@ import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { ShareChoice, SharePlanView } from '../../../core/operations/shares.ts';
-import { addressWarning } from '../../../core/sharing/address-warning.ts';
+import { addressWarning } from '../../../core/sharing/network/address-warning.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
 import { agreesToUnsealed, errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';

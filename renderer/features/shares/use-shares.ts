@@ -9,7 +9,7 @@ import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
 import type { RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, useCall } from '../../api/client.ts';
-import { shareRoute, supplyRoute } from '../../app/places.ts';
+import { shareRoute, supplyRoute } from '../../app/item-routes.ts';
 import { useTrader } from '../../app/trader.ts';
 
 /** The lists are polled, because no event reports that coins have arrived or that a delivery is overdue. */

@@ -10,7 +10,7 @@ import { Link } from 'wouter';
 import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { call, useCall } from '../../api/client.ts';
-import { fleetRoute } from '../../app/places.ts';
+import { fleetRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import {

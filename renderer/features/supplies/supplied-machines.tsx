@@ -7,7 +7,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { call } from '../../api/client.ts';
-import { feedRoute } from '../../app/places.ts';
+import { feedRoute } from '../../app/item-routes.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Badge,

@@ -2,7 +2,7 @@
  * Notices for the page of a source, which is a connection to a machine.
  * Each notice links to a maker's fleet that has invited this customer to send readings, but has no machine from this source yet.
  */
-import { supplyRoute } from '../../app/places.ts';
+import { supplyRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Notice } from '../../ui/index.ts';
 import { takesMachines, useSupplies } from '../shares/use-shares.ts';

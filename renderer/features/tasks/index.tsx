@@ -3,7 +3,7 @@ import { ListTodo, X } from 'lucide-react';
 import { Link } from 'wouter';
 import type { TaskView } from '../../../core/operations/shapes.ts';
 import { useAction, useCall } from '../../api/client.ts';
-import { routeOf } from '../../app/places.ts';
+import { routeOf } from '../../app/item-routes.ts';
 import { hasText, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, ErrorPanel, IconButton, ProgressBar, Query, StateBadge, Time, useStepText } from '../../ui/index.ts';
 import { QueueRow } from '../queue/queue-list.tsx';

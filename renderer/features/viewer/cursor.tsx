@@ -8,8 +8,8 @@ import { type Line, valuesAt } from './lines.ts';
 import { LineName } from './panel.tsx';
 import { areaOf, hasProblem, periodAt } from './periods.tsx';
 import { between, clamp, covers, fractionOf, moved, zoomed } from './ranges.ts';
+import { useViewFormat } from './use-text.ts';
 import type { View } from './use-view.ts';
-import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 /** A shorter drag is a click. */

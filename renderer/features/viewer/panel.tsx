@@ -13,8 +13,8 @@ import { keyOf, type Line } from './lines.ts';
 import { isFailed } from './periods.tsx';
 import { type Drawing, plotOf, scaleOf } from './plot.ts';
 import type { Range } from './ranges.ts';
+import { useViewFormat } from './use-text.ts';
 import type { View } from './use-view.ts';
-import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 export function LineName({ line: { colour, isDashed, label } }: { readonly line: Line }) {

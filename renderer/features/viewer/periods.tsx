@@ -16,8 +16,8 @@ import { zoneName } from '../parts/part-draft.ts';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { keyOf } from './lines.ts';
 import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
+import { useViewFormat } from './use-text.ts';
 import type { View } from './use-view.ts';
-import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 type Period = Omit<ViewerPeriods, 'count'>;

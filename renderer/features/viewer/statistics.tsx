@@ -10,8 +10,8 @@ import { WideTable } from '../datasets/wide-table.tsx';
 import type { Line } from './lines.ts';
 import { LineName } from './panel.tsx';
 import { partWithData, shifted } from './ranges.ts';
+import { statisticNames, useViewFormat } from './use-text.ts';
 import type { View } from './use-view.ts';
-import { statisticNames, useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 export function Statistics({ view }: { readonly view: View }) {

@@ -8,8 +8,8 @@ import { Button, Menu, type MenuEntry, toast, toastError } from '../../ui/index.
 import { ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Line, panelOf } from './lines.ts';
 import { pictureOf } from './picture.ts';
+import { useViewFormat } from './use-text.ts';
 import { tablesOf, type View } from './use-view.ts';
-import { useViewFormat } from './use-words.ts';
 
 /**
  * Returns the menu, and an element that shows the export's progress or result. `viewer` is the element that contains the charts' canvases.

@@ -23,8 +23,8 @@ import { Rows } from './rows.tsx';
 import { CompareDialog, SeriesDialog } from './series-dialog.tsx';
 import { Statistics } from './statistics.tsx';
 import { useExport } from './use-export.tsx';
+import { useViewFormat } from './use-text.ts';
 import { outlineQuery, useView, type View, type ViewOptions } from './use-view.ts';
-import { useViewFormat } from './use-words.ts';
 import styles from './viewer.module.css';
 
 /**

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { RLP } from '@ethereumjs/rlp';
 import { createAddressFromString } from '@ethereumjs/util';
 import secp256k1 from 'secp256k1';
-import { abiOf } from '../../../core/adapters/chain/contract-artifacts.ts';
+import { abiOf } from '../../../core/adapters/chain/contracts/contract-artifacts.ts';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { loadLedgerCrypto } from '../../../core/adapters/ledger/ledger-crypto.ts';

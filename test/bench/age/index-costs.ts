@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { IndexStore } from '../../../core/adapters/chain/index/index-store.ts';
-import { monthlyStatements, spanOfMonth } from '../../../core/sharing/settlement.ts';
+import { monthlyStatements, spanOfMonth } from '../../../core/sharing/accounting/settlement.ts';
 import { feedEvents, feedNetwork } from '../../kit/feeds/feed-events.ts';
 import { withFolder } from '../../kit/ledger/ledger-network.ts';
 

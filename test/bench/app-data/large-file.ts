@@ -8,8 +8,8 @@ import { createWriteStream, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import type { Page } from '@playwright/test';
-import type { RunningApp } from '../../e2e/app.ts';
-import { ask } from '../../e2e/bridge.ts';
+import type { RunningApp } from '../../e2e/kit/app.ts';
+import { ask } from '../../e2e/kit/bridge.ts';
 import { figure } from '../figures.ts';
 
 const rows = 1_000_000;

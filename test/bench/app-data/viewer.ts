@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page } from '@playwright/test';
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
-import { type RunningApp, savePicture } from '../../e2e/app.ts';
-import { ask } from '../../e2e/bridge.ts';
-import type { Sample } from '../../e2e/sample-trade.ts';
+import { type RunningApp, savePicture } from '../../e2e/kit/app.ts';
+import { ask } from '../../e2e/kit/bridge.ts';
+import type { Sample } from '../../e2e/kit/sample-trade.ts';
 import { HOUR_MS, hourOfLines, until } from '../../kit/feeds/feed-scene.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
 import { figure } from '../figures.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { createStoryNetwork, freePortsInARow } from '../../kit/networks/story-network.ts';

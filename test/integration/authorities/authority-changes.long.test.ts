@@ -11,7 +11,7 @@ import { advanceTable, importTable } from '../../../core/services/member/data/da
 import { type AuthoritiesChange, changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
 import { surveyAuthorities } from '../../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
-import { datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
+import { datasetIdentity } from '../../../core/sharing/datasets/dataset-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { operatorKey } from '../../kit/networks/network-file.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import canonicalize from 'canonicalize';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { authorityConnection } from '../../../core/adapters/http/clients/authority.ts';
@@ -32,7 +32,7 @@ import { createNetwork } from '../../../core/services/operator/founding/creation
 import { surveyAuthorities } from '../../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { withHash } from '../../../core/sharing/authorities/founding-file.ts';
-import type { NetworkContent } from '../../../core/sharing/network-file.ts';
+import type { NetworkContent } from '../../../core/sharing/network/network-file.ts';
 import { startAnvil } from '../../kit/commands/command-line.ts';
 import {
   type AuthoritiesNetwork,

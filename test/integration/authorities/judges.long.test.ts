@@ -1,12 +1,12 @@
 /** Tests verdicts, dataset comparisons and invalid key parts in a network of five authorities. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
-import { createAuthoritiesReader } from '../../../core/adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
+import { createAuthoritiesReader } from '../../../core/adapters/chain/readers/ethers-authorities.ts';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { Shares } from '../../../core/services/authority/keeper/shares.ts';
 import { verdictDocument } from '../../../core/services/authority/verdicts.ts';
 import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
@@ -15,11 +15,11 @@ import { requireDataset } from '../../../core/services/member/data/datasets/data
 import { importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
 import { judgingStartSeconds } from '../../../core/sharing/authorities/judges.ts';
-import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
-import type { Documents } from '../../../core/sharing/documents.ts';
+import { type DatasetFiles, datasetMachine } from '../../../core/sharing/datasets/dataset-workflow.ts';
+import type { Documents } from '../../../core/sharing/documents/documents.ts';
 import type { TradeOffer } from '../../../core/sharing/trade/market.ts';
 import type { Judgement } from '../../../core/sharing/trade/messages.ts';
-import { advance } from '../../../core/sharing/workflow.ts';
+import { advance } from '../../../core/sharing/workflows/workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { writeReadings } from '../../kit/networks/trade-network.ts';

@@ -13,7 +13,7 @@ import { readTableDocument } from '../../../core/adapters/datasets/table-folder.
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { RequestOf } from '../../../core/operations/table.ts';
-import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
-import { readNetworkFile } from '../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';

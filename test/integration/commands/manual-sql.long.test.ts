@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { serve } from '../../kit/commands/command-line.ts';
 import { shellLines } from '../../kit/commands/manual-commands.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const run = promisify(execFile);

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { changeNodes } from '../../../core/services/operator/changes/chain-node-change.ts';
+import { type CliMember, draft, memberAt, sell } from '../../kit/commands/cli-member.ts';
 import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
-import { type CliMember, draft, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
 const patience = { timeout: 180_000, interval: 500 };

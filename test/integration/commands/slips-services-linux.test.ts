@@ -12,7 +12,7 @@ import { ArtifactStore } from '../../../core/adapters/proving/artifact-store.ts'
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { readNetworkFile } from '../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { makeValidators, type ValidatorNetwork } from '../../kit/consensus/validators.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';

@@ -7,11 +7,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type CallEffect, nameEffect, orderEffect, paymentEffect, revocationEffect } from '../../../core/adapters/chain/call-effects.ts';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
-import type { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
-import { sendOrder } from '../../../core/adapters/chain/membership-orders.ts';
-import { isRevokedIn } from '../../../core/adapters/chain/revocation-check.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
+import {
+  type CallEffect,
+  nameEffect,
+  orderEffect,
+  paymentEffect,
+  revocationEffect,
+} from '../../../core/adapters/chain/contracts/call-effects.ts';
+import { isRevokedIn } from '../../../core/adapters/chain/readers/revocation-check.ts';
+import { sendOrder } from '../../../core/adapters/chain/validators/membership-orders.ts';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { authorityConnection } from '../../../core/adapters/http/clients/authority.ts';
@@ -35,7 +41,7 @@ import {
   writeServiceDescription,
 } from '../../../core/services/hosting/service-description.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork, renewNetworkFile } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
@@ -46,8 +52,14 @@ import { createNetwork } from '../../../core/services/operator/founding/creation
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { chainAt, createValidator } from '../../../core/services/validator/creation.ts';
 import { deadlineAfter, signatureResponseSchema } from '../../../core/sharing/authorities/approvals.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
-import { type AuthorityCard, type Network, networkFileHash, readNetworkFile, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
+import {
+  type AuthorityCard,
+  type Network,
+  networkFileHash,
+  readNetworkFile,
+  signNetworkFile,
+} from '../../../core/sharing/network/network-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { repeated } from '../../kit/networks/network-file.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';

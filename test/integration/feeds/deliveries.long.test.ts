@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { commitPath } from '../../../core/adapters/export/growing/delta-log.ts';
 import { checkTable, deliveriesHeld } from '../../../core/adapters/export/growing/growing-table.ts';
-import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import { judgesKnowDeliveries } from '../../../core/services/member/buying/purchases/delivery-check.ts';
 import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellWord } from '../../../core/cli/command-hints.ts';
+import { shellWord } from '../../../core/cli/output/command-hints.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { presses, pressLines } from '../../kit/feeds/templates.ts';

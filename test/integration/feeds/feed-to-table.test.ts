@@ -10,12 +10,12 @@ import { openForBackup, restoreBackup, saveBackup } from '../../../core/services
 import { archiveFinished } from '../../../core/services/member/buying/subscriptions/archiving.ts';
 import { dropExpired } from '../../../core/services/member/buying/subscriptions/retention.ts';
 import { openSubscriptions, type Subscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
-import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreMemberHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
+import { type CliMember, draft, memberAt } from '../../kit/commands/cli-member.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
-import { type CliMember, draft, memberAt } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
-import type { IndexedOffer, IndexedRequest } from '../../../core/sharing/chain-index.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../core/sharing/chain/chain-index.ts';
 import type { InvitedShare } from '../../../core/sharing/listings/invitation.ts';
 import { type Order, orderIn, orderMac } from '../../../core/sharing/listings/order.ts';
 import { saleStates } from '../../../core/sharing/trade/market.ts';

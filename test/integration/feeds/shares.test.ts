@@ -5,7 +5,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { ALLOWANCE_WEI, formatCoins } from '../../../core/base/coins.ts';
 import { pseudonymKeys, storedSeed } from '../../../core/crypto/key-derivation.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { signMandate } from '../../../core/sharing/listings/share-rules.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { Task } from '../../../core/services/scheduler/task.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
-import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { OpenHome } from '../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { prepare } from '../../../core/services/member/recovery/reconciliation/preparation.ts';
 import { stepBack } from '../../../core/services/member/recovery/reconciliation/step-back.ts';
 import { FOLLOW_MS } from '../../../core/services/network/followed-network.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { Contract, ContractFactory, isError, JsonRpcProvider, type Log, Wallet, WebSocketProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
+import { sendAndWait } from '../../../core/adapters/chain/transactions/ethers-transaction-sender.ts';
 import { unfundedTransactionGasMax } from '../../../core/ledger/limits.ts';
 import { start, type Validator } from '../../../core/services/validator/validator.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../../kit/ledger/ledger-network.ts';

@@ -6,7 +6,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { runMember } from '../../../core/services/member/program/run/server.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
 import { playStory, type Story } from '../../kit/ledger/lying/story.ts';
 import { tryWithNoHonestNode, tryWithOneHonestNode } from '../../kit/ledger/lying/trial.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';

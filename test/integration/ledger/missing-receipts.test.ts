@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { parseEther } from 'ethers';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 /** The node answers these methods with null. */

@@ -5,13 +5,13 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { ServiceConnection } from '../../../core/adapters/http/connection/service-connection.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { Payments } from '../../../core/services/member/membership/delegates/payments.ts';
 import { ownAddresses } from '../../../core/services/member/membership/delegates/records.ts';
 import { maintainRoles } from '../../../core/services/member/membership/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
+import { jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 
 const patiently = { timeout: 120_000, interval: 500 };

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import type { RequirementDescriptionView } from '../../../core/operations/requests.ts';
 import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
-import type { Notice } from '../../../core/services/member/work/member.ts';
+import type { Notice } from '../../../core/services/member/work/member-context.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../../electron/ipc-contract.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import { startProver } from '../../../electron/processes/prover-service.ts';

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { ValidatorClient } from '../../../core/adapters/chain/validator-client.ts';
+import { ValidatorClient } from '../../../core/adapters/chain/validators/validator-client.ts';
 import { requireReachable } from '../../../core/adapters/http/server/reachability.ts';
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { createGenesisDocument } from '../../../core/ledger/genesis.ts';

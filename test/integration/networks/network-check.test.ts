@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonRpcProvider } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
-import { checkNetworkOnChain } from '../../../core/adapters/chain/network-check.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
+import { checkNetworkOnChain } from '../../../core/adapters/chain/contracts/network-check.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
 import { requireServingNodes } from '../../../core/services/network/chain-nodes.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
-import type { Network, TradeMarket } from '../../../core/sharing/network-file.ts';
+import type { Network, TradeMarket } from '../../../core/sharing/network/network-file.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-network-check-'));

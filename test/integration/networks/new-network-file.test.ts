@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { runMember } from '../../../core/services/member/program/run/server.ts';
-import type { Call } from '../../../core/services/member/work/member.ts';
+import type { Call } from '../../../core/services/member/work/member-context.ts';
 import { renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { publishNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
 import { startDelegate } from '../../../electron/processes/delegate/service.ts';

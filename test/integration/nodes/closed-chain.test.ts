@@ -13,12 +13,12 @@ import { applicantKey, pseudonymKeys, seedOfPhrase } from '../../../core/crypto/
 import { requestKeyFrom } from '../../../core/crypto/request-key.ts';
 import { ownNodeCard } from '../../../core/services/company/node-folder.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
-import { chainToken, servedNetwork, TOKEN_MS_MAX } from '../../../core/sharing/chain-access.ts';
-import { signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { chainToken, servedNetwork, TOKEN_MS_MAX } from '../../../core/sharing/chain/chain-access.ts';
+import { signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import type { NodeCard } from '../../../core/sharing/nodes/card.ts';
 import { movedContent } from '../../../core/sharing/nodes/move.ts';
+import { type CliMember, jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe, vouchsafeProcess } from '../../kit/commands/command-line.ts';
-import { type CliMember, jsonCli, memberAt } from '../../kit/commands/typing-member.ts';
 import { foundTestNode, nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { askNode, callChain, observe, watchRoutes } from '../../kit/nodes/stranger.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';

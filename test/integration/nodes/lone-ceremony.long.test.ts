@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { networkIn } from '../../../core/services/network/renewal.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { foundTestNode, nodePassphrase as passphrase } from '../../kit/nodes/nodes.ts';
 

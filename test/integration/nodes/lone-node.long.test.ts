@@ -11,8 +11,8 @@ import { foundersValidators, readNode, roleNames } from '../../../core/services/
 import { readServiceDescription } from '../../../core/services/hosting/service-description.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { usageOf } from '../../bench/feeds/usage.ts';
+import { type CliMember, draft, sell } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { type CliMember, draft, sell } from '../../kit/commands/typing-member.ts';
 import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { startNginx } from '../../kit/nodes/nginx.ts';
 import { nodePassphrase as passphrase, startTestNode } from '../../kit/nodes/nodes.ts';

@@ -8,8 +8,8 @@ import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { foundedFile } from '../../../core/services/company/node-folder.ts';
 import { readServiceDescription } from '../../../core/services/hosting/service-description.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
+import { draft, jsonCli, sell } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, jsonCli, sell } from '../../kit/commands/typing-member.ts';
 import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
 

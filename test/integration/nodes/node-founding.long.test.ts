@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
-import { deployAuthorities } from '../../../core/adapters/chain/contract-deployment.ts';
-import { sendOrder } from '../../../core/adapters/chain/membership-orders.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
+import { deployAuthorities } from '../../../core/adapters/chain/contracts/contract-deployment.ts';
+import { sendOrder } from '../../../core/adapters/chain/validators/membership-orders.ts';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { authorityConnection } from '../../../core/adapters/http/clients/authority.ts';
@@ -18,8 +18,8 @@ import { plannedNetwork } from '../../../core/services/authority/founding/planne
 import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
 import { passValidators } from '../../../core/services/founding/hand-over.ts';
 import { changeResponseSchema } from '../../../core/sharing/authorities/changes/document.ts';
+import { draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, jsonCli, memberAt, sell } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 
 const run = { passphrase: nodePassphrase };

@@ -4,17 +4,17 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
-import { askValidators } from '../../../core/adapters/chain/epoch-reader.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
+import { askValidators } from '../../../core/adapters/chain/validators/epoch-reader.ts';
 import { probeCertificate } from '../../../core/adapters/http/certificates/certificate-probe.ts';
 import { readGenesisFile } from '../../../core/adapters/ledger/genesis-file.ts';
 import { plannedNetwork } from '../../../core/services/authority/founding/planned-network.ts';
 import { readNode } from '../../../core/services/company/node-folder.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { matchesFounding } from '../../../core/sharing/authorities/founding-file.ts';
-import type { Network, TradeMarket } from '../../../core/sharing/network-file.ts';
+import type { Network, TradeMarket } from '../../../core/sharing/network/network-file.ts';
+import { jsonCli } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { jsonCli } from '../../kit/commands/typing-member.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
 

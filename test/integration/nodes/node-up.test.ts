@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { ValidatorClient } from '../../../core/adapters/chain/validator-client.ts';
+import { ValidatorClient } from '../../../core/adapters/chain/validators/validator-client.ts';
 import { createGenesisDocument } from '../../../core/ledger/genesis.ts';
 import { infoAt } from '../../../core/services/company/authority-cards.ts';
 import { blockedTasksOf } from '../../../core/services/company/blocked-tasks.ts';

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { documentFile, HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { sealDocument } from '../../../core/crypto/sealed-document.ts';
-import { signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { operatorKey, paperNetwork } from '../../kit/networks/network-file.ts';
 

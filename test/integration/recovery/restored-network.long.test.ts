@@ -15,13 +15,13 @@ import { advanceSale, draftSale } from '../../../core/services/member/selling/of
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
-import { datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
+import { datasetIdentity } from '../../../core/sharing/datasets/dataset-workflow.ts';
 import { deliveryIn } from '../../../core/sharing/listings/delivery.ts';
 import { describedHash } from '../../../core/sharing/trade/messages.ts';
 import { receiverOf } from '../../../core/sharing/trade/tools.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import {
   lock,
   type RestorableNetwork,

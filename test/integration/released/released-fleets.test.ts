@@ -9,8 +9,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { verifyEvidence } from '../../../core/adapters/evidence/verify.ts';
 import { DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { type Service, vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTestNode } from '../../kit/nodes/nodes.ts';
 import {
   addCircuitPrograms,

@@ -1,6 +1,6 @@
 /**
  * Opens what the release ffa6960 made: a network, the homes of Ada and Carl, Bea's profile in the app, and a backup of each member.
- * The lists must show what they showed then, and the open trades must end. test/e2e/released-profile.test.ts opens the app itself.
+ * The lists must show what they showed then, and the open trades must end. test/e2e/security/released-profile.test.ts opens the app itself.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';

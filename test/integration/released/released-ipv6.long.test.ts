@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { probeCertificate } from '../../../core/adapters/http/certificates/certificate-probe.ts';
-import { draft, memberAt } from '../../kit/commands/typing-member.ts';
+import { draft, memberAt } from '../../kit/commands/cli-member.ts';
 import { nodePassphrase, startTestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';

@@ -6,14 +6,14 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { DeletionView } from '../../../core/operations/deletions.ts';
-import type { OpenHome } from '../../../core/services/member/home/participant.ts';
-import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/home-opening.ts';
+import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { draftSale } from '../../../core/services/member/selling/offers/offers.ts';
-import type { Call } from '../../../core/services/member/work/member.ts';
+import type { Call } from '../../../core/services/member/work/member-context.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
-import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { codeOf } from '../../kit/services/services-scene.ts';
 

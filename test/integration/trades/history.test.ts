@@ -10,8 +10,8 @@ import type { RequestOf } from '../../../core/operations/table.ts';
 import { historyHandlers } from '../../../core/services/member/history/activity/handlers.ts';
 import { peopleHandlers } from '../../../core/services/member/history/people/handlers.ts';
 import { freshnessOf } from '../../../core/services/member/membership/network/status.ts';
-import type { Handlers, MemberContext } from '../../../core/services/member/work/member.ts';
-import { recordReader } from '../../../core/sharing/documents.ts';
+import type { Handlers, MemberContext } from '../../../core/services/member/work/member-context.ts';
+import { recordReader } from '../../../core/sharing/documents/documents.ts';
 import { type MarketChain, startMarketChain } from '../../kit/ledger/market-chain.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 

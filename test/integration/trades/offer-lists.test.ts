@@ -11,7 +11,7 @@ import type { RequestOf } from '../../../core/operations/table.ts';
 import * as sellers from '../../../core/services/member/history/trades/large-sellers.ts';
 import { listOffers } from '../../../core/services/member/history/trades/offer-list.ts';
 import { listEarnings, listPayments } from '../../../core/services/member/history/trades/payments.ts';
-import type { MemberContext } from '../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../core/services/member/work/member-context.ts';
 import { DAY, type MarketChain, startMarketChain } from '../../kit/ledger/market-chain.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 

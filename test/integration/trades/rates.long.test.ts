@@ -8,7 +8,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { createAuthorityHome, hasJoined } from '../../../core/services/authority/home.ts';
 import { ruleOnRates } from '../../../core/services/authority/network-file-policy.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
@@ -16,7 +16,7 @@ import { servicesBehind } from '../../../core/services/operator/changes/proxies.
 import { changeRate } from '../../../core/services/operator/changes/rate-change.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
-import { readNetworkFile, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { readNetworkFile, signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { operatorKey } from '../../kit/networks/network-file.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';

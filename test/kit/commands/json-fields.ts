@@ -1,8 +1,8 @@
-/** Compares what a command printed with `--json` to its schema in core/cli/json-fields.ts. */
+/** Compares what a command printed with `--json` to its schema in core/cli/json/json-fields.ts. */
 import { z } from 'zod';
 import { commandLine } from '../../../core/cli/command-line.ts';
-import { fullName } from '../../../core/cli/command-names.ts';
-import { type CommandName, jsonFields } from '../../../core/cli/json-fields.ts';
+import { fullName } from '../../../core/cli/help/command-names.ts';
+import { type CommandName, jsonFields } from '../../../core/cli/json/json-fields.ts';
 
 /** Returns the schema of the command's object or of its list. A command may have both. */
 export function schemaOf(name: string, isList: boolean): z.ZodType {
@@ -29,7 +29,7 @@ export function requireDeclaredFields(args: readonly string[], output: string): 
     faultsOf(entry, expected instanceof z.ZodArray ? (expected.element as z.ZodType) : expected),
   );
   if (faults.length > 0)
-    throw new Error(`"${name}" does not print what core/cli/json-fields.ts declares: ${[...new Set(faults)].join(', ')}`);
+    throw new Error(`"${name}" does not print what core/cli/json/json-fields.ts declares: ${[...new Set(faults)].join(', ')}`);
 }
 
 function faultsOf(entry: object, schema: z.ZodType): string[] {

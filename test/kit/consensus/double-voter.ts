@@ -1,8 +1,8 @@
 /** Simulates a faulty validator in a running network. The validator broadcasts votes for two blocks at the same height and view. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { askValidators } from '../../../core/adapters/chain/epoch-reader.ts';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
-import { recordedMisbehaviour } from '../../../core/adapters/chain/misbehaviour-client.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
+import { askValidators } from '../../../core/adapters/chain/validators/epoch-reader.ts';
+import { recordedMisbehaviour } from '../../../core/adapters/chain/validators/misbehaviour-client.ts';
 import { signerOf } from '../../../core/adapters/system/node-ed25519.ts';
 import { PeerTransport } from '../../../core/adapters/validator/peer-transport.ts';
 import type { ValidatorKeys } from '../../../core/adapters/validator/rbft-ordering.ts';
@@ -11,7 +11,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { Committee } from '../../../core/consensus/committee.ts';
 import { voteBytes } from '../../../core/consensus/vote.ts';
 import { type ListedValidator, membersOf } from '../../../core/ledger/validators.ts';
-import type { Network } from '../../../core/sharing/network-file.ts';
+import type { Network } from '../../../core/sharing/network/network-file.ts';
 
 /** Sends double votes until the other validators record the misbehaviour. First stop the real validator that uses `keys`. */
 export async function voteTwice(network: Network, keys: ValidatorKeys): Promise<void> {

@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 import { type IndexedNetwork, positionOf, type StoredEvent } from '../../../core/adapters/chain/index/final-events.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { noContract } from '../../../core/sharing/chain.ts';
+import { noContract } from '../../../core/sharing/chain/chain.ts';
 import { deliveryOf } from '../../../core/sharing/listings/delivery.ts';
-import type { TradeMarket } from '../../../core/sharing/network-file.ts';
+import type { TradeMarket } from '../../../core/sharing/network/network-file.ts';
 import { saleStates } from '../../../core/sharing/trade/market.ts';
 
 const id = (name: string): Hex => `0x${hash('sha256', name)}`;

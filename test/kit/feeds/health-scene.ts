@@ -17,7 +17,7 @@ import {
   subscriptionHealth,
 } from '../../../core/services/member/work/health/rules.ts';
 import { type SeriesFlow, seriesFlow } from '../../../core/services/member/work/health/silence.ts';
-import type { Notice } from '../../../core/services/member/work/member.ts';
+import type { Notice } from '../../../core/services/member/work/member-context.ts';
 import type { Calendar, Timetable } from '../../../core/sharing/listings/calendar.ts';
 import { testScheduler } from '../runner/scheduler.ts';
 import { MemoryDocuments } from '../services/services-scene.ts';

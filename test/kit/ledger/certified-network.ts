@@ -10,7 +10,7 @@ import { networkIn } from '../../../core/services/network/renewal.ts';
 import { distributeNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
 import { createNetwork, type NetworkPlan } from '../../../core/services/operator/founding/creation.ts';
 import { start as startValidator } from '../../../core/services/validator/validator.ts';
-import { type Network, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { type Network, signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { certified, certifiedGenesis } from './certified-proposer.ts';
 import { startLyingNode } from './lying-node.ts';
 

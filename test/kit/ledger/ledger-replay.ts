@@ -1,6 +1,6 @@
 /** Checks a stopped validator's ledger. A replay from genesis must produce the same blocks and state. */
 
-import { loadVerifier } from '../../../core/adapters/chain/load-verifier.ts';
+import { loadVerifier } from '../../../core/adapters/chain/validators/load-verifier.ts';
 import { createEthereumjsEvm } from '../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../core/adapters/ledger/ledger-crypto.ts';
 import { openLevelLedgerStore } from '../../../core/adapters/ledger/level-ledger-store.ts';

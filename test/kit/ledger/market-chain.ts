@@ -1,18 +1,18 @@
 /** The real contracts on anvil, with a verifier that accepts every proof. Tests write any history of trades in seconds. */
 import { toBeHex, toQuantity } from 'ethers';
-import { abiOf } from '../../../core/adapters/chain/contract-artifacts.ts';
-import { contractReader } from '../../../core/adapters/chain/contract-calls.ts';
-import { deployMarket, deployRegisters } from '../../../core/adapters/chain/contract-deployment.ts';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
+import { abiOf } from '../../../core/adapters/chain/contracts/contract-artifacts.ts';
+import { contractReader } from '../../../core/adapters/chain/contracts/contract-calls.ts';
+import { deployMarket, deployRegisters } from '../../../core/adapters/chain/contracts/contract-deployment.ts';
 import type { IndexedNetwork } from '../../../core/adapters/chain/index/final-events.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { tradeOfferId, tradeRequestId } from '../../../core/proofs/conditions/identifiers.ts';
 import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
-import { type ContractName, noContract } from '../../../core/sharing/chain.ts';
-import { enrolmentTypes } from '../../../core/sharing/enrolment.ts';
-import type { TradeMarket } from '../../../core/sharing/network-file.ts';
+import { type ContractName, noContract } from '../../../core/sharing/chain/chain.ts';
+import { dataRecordTypes, signTypedData } from '../../../core/sharing/chain/typed-data.ts';
+import { enrolmentTypes } from '../../../core/sharing/membership/enrolment.ts';
+import type { TradeMarket } from '../../../core/sharing/network/network-file.ts';
 import { signReceipt } from '../../../core/sharing/trade/messages.ts';
-import { dataRecordTypes, signTypedData } from '../../../core/sharing/typed-data.ts';
 import { startAnvil } from '../commands/command-line.ts';
 import { testWallet } from './ledger-network.ts';
 

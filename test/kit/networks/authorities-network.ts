@@ -8,7 +8,7 @@ import { createAuthorityHome } from '../../../core/services/authority/home.ts';
 import { renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../../core/services/operator/operator.ts';
-import type { AuthorityCard, Network } from '../../../core/sharing/network-file.ts';
+import type { AuthorityCard, Network } from '../../../core/sharing/network/network-file.ts';
 import { runNetwork, type Site, STARTING_WEI, startSite, type TestLog } from './trade-network.ts';
 
 export interface Company {

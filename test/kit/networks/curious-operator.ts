@@ -18,8 +18,8 @@ import { makeKeyPart } from '../../../core/crypto/key-parts.ts';
 import { decodeHeader } from '../../../core/crypto/scheme-encodings.ts';
 import { type DocumentLock, openDocument } from '../../../core/crypto/sealed-document.ts';
 import { readManifest } from '../../../core/dataset/table/payload.ts';
-import type { OpenHome } from '../../../core/services/member/home/participant.ts';
-import { contractDomain, enrolmentTypes } from '../../../core/sharing/enrolment.ts';
+import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
+import { contractDomain, enrolmentTypes } from '../../../core/sharing/membership/enrolment.ts';
 
 /** Records every byte that a server of this process receives or sends. */
 export function recordTraffic() {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ServiceName } from '../../../core/services/hosting/service-description.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
-import type { Network } from '../../../core/sharing/network-file.ts';
+import type { Network } from '../../../core/sharing/network/network-file.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
 import { workerPorts } from '../runner/ports.ts';
 

@@ -13,7 +13,7 @@ import { issueCertificate, makeAuthority } from '../../../core/adapters/http/cer
 import { poll } from '../../../core/adapters/system/polling.ts';
 import { ready, stopService } from '../../../core/demo/service-processes.ts';
 import { ownNodeCard } from '../../../core/services/company/node-folder.ts';
-import { signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { nodeAddress } from '../../../core/sharing/nodes/card.ts';
 import { operatorKey } from '../networks/network-file.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';

@@ -12,7 +12,7 @@ import { NodeOperators } from '../../../core/demo/node-operators.ts';
 import { admit, checkLayout, playNodes, remainingCompanies } from '../../../core/demo/nodes.ts';
 import { stopService } from '../../../core/demo/service-processes.ts';
 import type { StoryListener } from '../../../core/demo/story-parts.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
 import { Machines } from './network-namespaces.ts';
 import { playQuietFaults } from './quiet-faults.ts';

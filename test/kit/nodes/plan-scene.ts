@@ -4,7 +4,7 @@ import { toHex, utf8 } from '../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../core/crypto/key-derivation.ts';
 import { requestKeyFrom } from '../../../core/crypto/request-key.ts';
 import { contentWithList } from '../../../core/sharing/authorities/changes/list.ts';
-import { signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { networkNodeOf, signNodeCard } from '../../../core/sharing/nodes/card.ts';
 import { storageLayout, validatorLayout } from '../../../core/sharing/nodes/layout.ts';
 import type { Plan } from '../../../core/sharing/nodes/plan.ts';

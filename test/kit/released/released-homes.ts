@@ -14,7 +14,7 @@ import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
 import { restoreBackup } from '../../../core/services/backup/backup.ts';
-import { unlockMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { type Service, serve, vouchsafe } from '../commands/command-line.ts';

@@ -1,8 +1,8 @@
 /** Founds and runs a network of nodes by commands. Each company and each member may use another release of the program. */
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { type CliMember, jsonCli, memberAt } from '../commands/cli-member.ts';
 import { type Run, vouchsafe } from '../commands/command-line.ts';
-import { type CliMember, jsonCli, memberAt } from '../commands/typing-member.ts';
 import { freePortsInARow } from '../networks/story-network.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 

@@ -39,7 +39,7 @@ const expensive = [
   'test/unit/core/adapters/import/{bad-input,hundred-ways,import-limits,plant-files,times-and-units}.test.ts',
   'test/unit/core/adapters/sources/**/*.test.ts',
   'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
-  'test/unit/core/cli/{command-line,released-commands,shared-options}.test.ts',
+  'test/unit/core/cli/{command-line,released-commands,input/shared-options}.test.ts',
   'test/unit/core/ledger/{chain-verifier,cost,ledger-copy,ordering,system-transactions}.test.ts',
   'test/unit/core/services/{backup/backup,node/creation,validator/shared-ledger}.test.ts',
   'test/unit/core/services/member/work/{agenda,health/monitor,health/working-hours}.test.ts',

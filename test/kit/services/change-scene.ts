@@ -16,7 +16,7 @@ import type { ChangeDocument, Piece, Proposal } from '../../../core/sharing/auth
 import { type AskAuthority, type AttemptOutcome, driveAttempt } from '../../../core/sharing/authorities/changes/driver.ts';
 import { ChangeRounds } from '../../../core/sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../core/sharing/authorities/reader.ts';
-import { type AuthorityCard, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { type AuthorityCard, signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { operatorKey, paperNetwork, repeated } from '../networks/network-file.ts';
 import { seededRandom } from '../runner/seeded-random.ts';
 import { MemoryDocuments } from './services-scene.ts';

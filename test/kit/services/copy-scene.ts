@@ -8,7 +8,7 @@ import { proxyClient } from '../../../core/services/network/proxy-clients.ts';
 import type { ProxyConfig } from '../../../core/services/proxy/proxy.ts';
 import { openProxyKeys } from '../../../core/services/proxy/state.ts';
 import { type BucketChoice, moveStorage } from '../../../core/services/proxy/storage.ts';
-import type { Network } from '../../../core/sharing/network-file.ts';
+import type { Network } from '../../../core/sharing/network/network-file.ts';
 import { deletionMark } from '../../../core/sharing/trade/deletion.ts';
 import { manualWorld } from '../runner/manual-world.ts';
 import { MemoryTrade, marketOfOne, type RecordedDataset, recordDataset } from './sale-scene.ts';

@@ -7,9 +7,9 @@ import type { PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import type { TradingHome } from '../../../core/services/member/home/ports.ts';
 import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
 import type { ProxyConfig } from '../../../core/services/proxy/proxy.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
 import { addressOf, type Letter, type Mailbox, readingProof, signLetter, signOpening } from '../../../core/sharing/mailboxes/letter.ts';
-import type { NetworkProxy } from '../../../core/sharing/network-file.ts';
+import type { NetworkProxy } from '../../../core/sharing/network/network-file.ts';
 import { copyScene } from './copy-scene.ts';
 import { freshPseudonym, network as place } from './services-scene.ts';
 

@@ -13,7 +13,7 @@ import { Shares } from '../../../core/services/authority/keeper/shares.ts';
 import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from '../../../core/services/authority/keys.ts';
 import { MemberAuthorities } from '../../../core/services/member/home/member-authorities.ts';
 import type { AuthoritiesState } from '../../../core/sharing/authorities/reader.ts';
-import type { AuthorityCard } from '../../../core/sharing/network-file.ts';
+import type { AuthorityCard } from '../../../core/sharing/network/network-file.ts';
 import { repeated } from '../networks/network-file.ts';
 import { pkgNetwork } from './pkg-network.ts';
 import { MemoryTrade, marketOfOne } from './sale-scene.ts';

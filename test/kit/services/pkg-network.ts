@@ -1,9 +1,9 @@
 /** Builds the part of a PKG's configuration that comes from the network file, for tests that have no such file. */
 
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
-import { EthersTransactionSender } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/adapters/chain/index/indexed-trade.ts';
+import { EthersTransactionSender } from '../../../core/adapters/chain/transactions/ethers-transaction-sender.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { fromHex, toHex } from '../../../core/base/bytes.ts';
 import { setUp } from '../../../core/crypto/identity-encryption.ts';
@@ -14,8 +14,8 @@ import { publicParametersHash } from '../../../core/crypto/scheme-hashes.ts';
 import { accountDocument } from '../../../core/services/authority/account.ts';
 import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
 import { FollowedNetwork } from '../../../core/services/network/followed-network.ts';
-import type { Documents } from '../../../core/sharing/documents.ts';
-import { type Network, readNetworkFile, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import type { Documents } from '../../../core/sharing/documents/documents.ts';
+import { type Network, readNetworkFile, signNetworkFile } from '../../../core/sharing/network/network-file.ts';
 import { operatorKey, paperNetwork } from '../networks/network-file.ts';
 
 /** This provider sends no requests, so the PKG can read the chain only through the fake readers that the test supplies. */

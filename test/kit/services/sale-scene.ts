@@ -16,9 +16,9 @@ import type { Header, PublicParameters } from '../../../core/crypto/scheme-algeb
 import { encodeGrant, encodeHeader, encodeProxyShare } from '../../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
-import { type ChainDataRecord, entityRoles } from '../../../core/sharing/chain-reader.ts';
-import type { TradeMarket } from '../../../core/sharing/network-file.ts';
-import { proxyShareLabel } from '../../../core/sharing/proxy-messages.ts';
+import { type ChainDataRecord, entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
+import { proxyShareLabel } from '../../../core/sharing/messages/proxy-messages.ts';
+import type { TradeMarket } from '../../../core/sharing/network/network-file.ts';
 import type { SaleState, TradeOffer, TradeRequest } from '../../../core/sharing/trade/market.ts';
 import type { Markets } from '../../../core/sharing/trade/markets.ts';
 import { generateIdentityKey } from '../released/first-identity-key.ts';

@@ -35,9 +35,9 @@ import {
   type ChainOffer,
   type ChainReader,
   entityRoles,
-} from '../../../core/sharing/chain-reader.ts';
-import type { Documents, StoredDocument } from '../../../core/sharing/documents.ts';
-import { proxyShareLabel } from '../../../core/sharing/proxy-messages.ts';
+} from '../../../core/sharing/chain/chain-reader.ts';
+import type { Documents, StoredDocument } from '../../../core/sharing/documents/documents.ts';
+import { proxyShareLabel } from '../../../core/sharing/messages/proxy-messages.ts';
 import { generateIdentityKey } from '../released/first-identity-key.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
 

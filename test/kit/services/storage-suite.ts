@@ -7,7 +7,7 @@ import { pseudonymSigner, signRequest } from '../../../core/adapters/http/reques
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { type BucketChoice, moveStorage } from '../../../core/services/proxy/storage.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments } from './services-scene.ts';
 
 /** Starts a proxy and creates an owner with a file. The proxy stores files in the bucket `choice`, or on disk if `choice` is null. */

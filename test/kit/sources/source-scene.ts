@@ -11,7 +11,7 @@ import { sourceOperations } from '../../../core/operations/sources.ts';
 import type { RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { openSources } from '../../../core/services/member/data/sources/sources.ts';
 import { HealthMonitor } from '../../../core/services/member/work/health/monitor.ts';
-import type { Notice } from '../../../core/services/member/work/member.ts';
+import type { Notice } from '../../../core/services/member/work/member-context.ts';
 import { testScheduler } from '../runner/scheduler.ts';
 import { MemoryDocuments } from '../services/services-scene.ts';
 

@@ -18,7 +18,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'a transaction without a receipt counts as replaced',
     edit: {
-      file: 'core/adapters/chain/transaction-delivery.ts',
+      file: 'core/adapters/chain/transactions/transaction-delivery.ts',
       find: 'if (++misses < MISSES_MAX) return undefined;',
       replace: 'return ++misses < MISSES_MAX ? undefined : null;',
     },
@@ -90,7 +90,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'a period of a sealed feed is uploaded without a seal',
     edit: {
-      file: 'core/sharing/dataset-workflow.ts',
+      file: 'core/sharing/datasets/dataset-workflow.ts',
       find: '{ payloadBytes: sealedLength(payloadBytes), manifestHash }',
       replace: '((work = { ...work }), delete work.sealed, { payloadBytes })',
     },

@@ -2,19 +2,19 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
+import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createPhrase, type PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import type { HealthView } from '../../../core/operations/health.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import type { OpenHomeConfig } from '../../../core/services/member/home/participant.ts';
-import { createMemberHome } from '../../../core/services/member/home/participant-home.ts';
+import { createMemberHome } from '../../../core/services/member/home/home-opening.ts';
+import type { OpenHomeConfig } from '../../../core/services/member/home/open-home.ts';
 import { createDelegateHome, type DelegateGrant } from '../../../core/services/member/membership/delegates/grant.ts';
 import { ReopeningProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
-import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member-context.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
 import { seededRandom } from '../../kit/runner/seeded-random.ts';
 import { lock } from './company.ts';

@@ -1,7 +1,7 @@
 /** The companies' network, and the steps that need several operators. */
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { isAppError } from '../../../core/base/app-error.ts';

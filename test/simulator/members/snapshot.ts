@@ -1,5 +1,5 @@
 /** Reads the offers and balances of one block, without asking any member. */
-import { accountBalances } from '../../../core/adapters/chain/account-balances.ts';
+import { accountBalances } from '../../../core/adapters/chain/readers/account-balances.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { deliveryIn } from '../../../core/sharing/listings/delivery.ts';
 import { orderIn } from '../../../core/sharing/listings/order.ts';

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { serviceSettings, withDefaults } from '../../../core/adapters/blobs/bucket-settings.ts';
 import { BucketStore } from '../../../core/adapters/export/growing/bucket-store.ts';
-import { readBucketAccess } from '../../../core/cli/bucket-credentials.ts';
-import type { BucketOptions } from '../../../core/cli/bucket-options.ts';
+import { readBucketAccess } from '../../../core/cli/input/bucket-credentials.ts';
+import type { BucketOptions } from '../../../core/cli/input/bucket-options.ts';
 import { storageScene } from '../../kit/services/storage-suite.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bucket-credentials-'));

@@ -10,7 +10,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { TableWorker } from '../../../core/adapters/datasets/table-datasets.ts';
 import { Link, type Port } from '../../../core/services/hosting/link.ts';
-import type { ReadyDataset } from '../../../core/sharing/dataset-record.ts';
+import type { ReadyDataset } from '../../../core/sharing/datasets/dataset-record.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
 import { remoteWorkers } from '../../../electron/processes/vault/workers.ts';

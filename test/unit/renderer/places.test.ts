@@ -1,6 +1,6 @@
 /** Tests the route to the screen of each dataset, request and offer. */
 import { expect, test } from 'vitest';
-import { routeOf } from '../../../renderer/app/places.ts';
+import { routeOf } from '../../../renderer/app/item-routes.ts';
 
 test.each([
   ['dataset', 'owner', '/datasets/7'],

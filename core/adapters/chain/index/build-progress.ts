@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../base/ports.ts';
 import { say } from '../../../base/sentence.ts';
-import type { IndexStatus } from '../../../sharing/chain-index.ts';
+import type { IndexStatus } from '../../../sharing/chain/chain-index.ts';
 import { notifySlowService } from '../../http/connection/slow-services.ts';
 
 const NOTICE_MS = 5000;

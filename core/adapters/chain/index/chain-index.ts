@@ -13,6 +13,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
+import type { TradePayment } from '../../../sharing/accounting/settlement.ts';
 import type {
   ChainChanges,
   EventFilter,
@@ -26,16 +27,15 @@ import type {
   OfferFilter,
   PaymentFilter,
   RequestFilter,
-} from '../../../sharing/chain-index.ts';
-import type { TradePayment } from '../../../sharing/settlement.ts';
+} from '../../../sharing/chain/chain-index.ts';
 import type { SaleState } from '../../../sharing/trade/market.ts';
 import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
-import { chainFailure, namingSilentNodes } from '../chain-failure.ts';
-import { abiOf } from '../contract-artifacts.ts';
-import { findLogs, withChainErrors } from '../contract-events.ts';
-import { createEthersChainReader } from '../ethers-chain-reader.ts';
-import type { ChainProvider } from '../ethers-provider.ts';
+import { chainFailure, namingSilentNodes } from '../connection/chain-failure.ts';
+import type { ChainProvider } from '../connection/ethers-provider.ts';
+import { abiOf } from '../contracts/contract-artifacts.ts';
+import { findLogs, withChainErrors } from '../contracts/contract-events.ts';
+import { createEthersChainReader } from '../readers/ethers-chain-reader.ts';
 import { BuildProgress } from './build-progress.ts';
 import type { Subjects } from './event-effects.ts';
 import {

@@ -4,12 +4,12 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
-import { allRecords, noContract } from '../../../sharing/chain.ts';
-import type { ContractEvents } from '../../../sharing/contract-types.ts';
-import type { Network } from '../../../sharing/network-file.ts';
-import type { TimelineEntry } from '../../../sharing/timeline.ts';
-import { abiOf } from '../contract-artifacts.ts';
-import { decodeEvent } from '../contract-calls.ts';
+import { allRecords, noContract } from '../../../sharing/chain/chain.ts';
+import type { ContractEvents } from '../../../sharing/chain/contract-types.ts';
+import type { TimelineEntry } from '../../../sharing/chain/timeline.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
+import { abiOf } from '../contracts/contract-artifacts.ts';
+import { decodeEvent } from '../contracts/contract-calls.ts';
 
 export interface BlockMark {
   readonly number: number;

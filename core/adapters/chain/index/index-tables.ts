@@ -7,6 +7,8 @@
 import type { SQLInputValue } from 'node:sqlite';
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_SECONDS } from '../../../base/durations.ts';
+import type { PaidPrices } from '../../../sharing/accounting/rates.ts';
+import type { TradePayment } from '../../../sharing/accounting/settlement.ts';
 import type {
   EventFilter,
   Found,
@@ -17,11 +19,9 @@ import type {
   OfferFilter,
   PaymentFilter,
   RequestFilter,
-} from '../../../sharing/chain-index.ts';
-import type { ChainEntity } from '../../../sharing/chain-reader.ts';
+} from '../../../sharing/chain/chain-index.ts';
+import type { ChainEntity } from '../../../sharing/chain/chain-reader.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
-import type { PaidPrices } from '../../../sharing/rates.ts';
-import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
 import { BatchRows } from './batch-rows.ts';
 import { Concerns, concernsSchema } from './concerns.ts';

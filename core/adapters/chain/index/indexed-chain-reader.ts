@@ -2,9 +2,9 @@
  * Implements {@link ChainReader}, which looks up members and dataset records, with the local index of the chain's events.
  * State that cannot be derived from events is read from the contracts.
  */
-import { allRecords } from '../../../sharing/chain.ts';
-import type { ChainReader } from '../../../sharing/chain-reader.ts';
-import { createEthersChainReader } from '../ethers-chain-reader.ts';
+import { allRecords } from '../../../sharing/chain/chain.ts';
+import type { ChainReader } from '../../../sharing/chain/chain-reader.ts';
+import { createEthersChainReader } from '../readers/ethers-chain-reader.ts';
 import type { ChainIndex } from './chain-index.ts';
 import { subjectOf } from './row-codec.ts';
 

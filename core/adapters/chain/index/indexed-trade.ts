@@ -3,13 +3,13 @@
  * Only balances and proofs of readings are read from the contracts, because the index does not hold them.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import { noContract } from '../../../sharing/chain.ts';
-import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import { noContract } from '../../../sharing/chain/chain.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain/chain-index.ts';
 import type { TradeOffer, TradeReader, TradeRequest } from '../../../sharing/trade/market.ts';
 import { jointUse, type Markets } from '../../../sharing/trade/markets.ts';
-import { contractReader } from '../contract-calls.ts';
-import { withChainErrors } from '../contract-events.ts';
-import { finalStateTag } from '../finality.ts';
+import { contractReader } from '../contracts/contract-calls.ts';
+import { withChainErrors } from '../contracts/contract-events.ts';
+import { finalStateTag } from '../readers/finality.ts';
 import type { ChainIndex } from './chain-index.ts';
 import { unusedDataset } from './event-effects.ts';
 import { timelineEntry } from './timeline-entry.ts';

@@ -6,9 +6,9 @@ import { isError, makeError, toQuantity } from 'ethers';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
-import { isTooWide, LOG_BLOCKS_MAX, refusalOf } from '../contract-events.ts';
-import type { ChainProvider } from '../ethers-provider.ts';
-import { finalBlock } from '../finality.ts';
+import type { ChainProvider } from '../connection/ethers-provider.ts';
+import { isTooWide, LOG_BLOCKS_MAX, refusalOf } from '../contracts/contract-events.ts';
+import { finalBlock } from '../readers/finality.ts';
 import { type Batch, type BlockMark, type EventSource, type Header, indexedTopics, LOGS_IN_BLOCK_MAX, NodeBehind } from './final-events.ts';
 
 /** A batch doubles while it has fewer than half this many events, and halves when it has more. */

@@ -1,6 +1,6 @@
 /** Converts a contract event to an entry in a trade's timeline. */
 import { getAddress } from 'ethers';
-import type { TimelineEntry } from '../../../sharing/timeline.ts';
+import type { TimelineEntry } from '../../../sharing/chain/timeline.ts';
 import type { StoredEvent } from './final-events.ts';
 
 /**

@@ -5,8 +5,8 @@
 import { isError, makeError } from 'ethers';
 import { isAppError } from '../../../base/app-error.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { NodeBusyError } from '../busy-responses.ts';
-import type { ChainProvider } from '../ethers-provider.ts';
+import { NodeBusyError } from '../connection/busy-responses.ts';
+import type { ChainProvider } from '../connection/ethers-provider.ts';
 
 interface Responses {
   readonly results: unknown[];

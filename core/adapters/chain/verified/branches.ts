@@ -14,7 +14,7 @@ import {
   VerificationError,
 } from '../../../ledger/chain-verifier.ts';
 import { anchorsUpTo, headersBelow } from '../../../ledger/chain-walk.ts';
-import { NodeBehind } from '../chain-failure.ts';
+import { NodeBehind } from '../connection/chain-failure.ts';
 import { claimedBlock } from './hints.ts';
 import type { KnownChain } from './known-chain.ts';
 import type { BlockNode } from './nodes.ts';

@@ -6,7 +6,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { type Anchor, VerificationError } from '../../../ledger/chain-verifier.ts';
 import { MissingBlockError } from '../../../ledger/chain-walk.ts';
-import { chainFailure, NodeBehind } from '../chain-failure.ts';
+import { chainFailure, NodeBehind } from '../connection/chain-failure.ts';
 import type { Fork } from './trust-store.ts';
 
 /** The node has reached the anchor's epoch, but lacks the anchor. It lags, or the network was restored from a backup. */

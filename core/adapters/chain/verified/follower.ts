@@ -12,9 +12,9 @@ import { type Anchor, type BlockId, type ChainVerifier, type LinkedBlock, Verifi
 import { genesisBlock } from '../../../ledger/genesis.ts';
 import { clockDriftSecondsMax } from '../../../ledger/limits.ts';
 import type { ServiceLog } from '../../http/server/http-service.ts';
-import { NodeBehind } from '../chain-failure.ts';
-import { loadVerifier } from '../load-verifier.ts';
-import type { NodeLink } from '../node-link.ts';
+import { NodeBehind } from '../connection/chain-failure.ts';
+import type { NodeLink } from '../connection/node-link.ts';
+import { loadVerifier } from '../validators/load-verifier.ts';
 import { AnchorMissing, behind, forked, isBehind, noUsableNode } from './failures.ts';
 import { Heads } from './heads.ts';
 import { claimedBlock } from './hints.ts';

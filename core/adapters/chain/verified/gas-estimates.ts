@@ -10,10 +10,10 @@ import { callError } from '../../../ledger/ethereum-calls.ts';
 import { amount, call } from '../../../ledger/ethereum-params.ts';
 import type { CallOutcome } from '../../../ledger/evm.ts';
 import { fundedWeiMin, transactionGasMax, unfundedTransactionGasMax } from '../../../ledger/limits.ts';
-import type { SignedTransaction } from '../../../sharing/chain.ts';
-import type { ChainProvider } from '../ethers-provider.ts';
-import { least, most } from '../fees.ts';
-import { limitReached } from '../transaction-broadcast.ts';
+import type { SignedTransaction } from '../../../sharing/chain/chain.ts';
+import type { ChainProvider } from '../connection/ethers-provider.ts';
+import { least, most } from '../transactions/fees.ts';
+import { limitReached } from '../transactions/transaction-broadcast.ts';
 import { askAll, commonRefusal, isOneNodesFailure } from './all-nodes.ts';
 import type { MethodContext } from './method-table.ts';
 

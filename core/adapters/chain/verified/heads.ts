@@ -14,7 +14,7 @@ import {
 } from '../../../ledger/chain-verifier.ts';
 import type { ServiceLog } from '../../http/server/http-service.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { NodeBehind } from '../chain-failure.ts';
+import { NodeBehind } from '../connection/chain-failure.ts';
 import { type Branch, conflictOf, hashAtAnchor, verifyBranch } from './branches.ts';
 import { AnchorMissing, forked } from './failures.ts';
 import { claimedBlock } from './hints.ts';

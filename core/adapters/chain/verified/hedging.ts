@@ -3,7 +3,7 @@
  * Without this, we would never switch away from a node that responds just before each timeout.
  */
 import { randomInt } from 'node:crypto';
-import type { NodeLink } from '../node-link.ts';
+import type { NodeLink } from '../connection/node-link.ts';
 
 /**
  * A request counts as slow after this time.

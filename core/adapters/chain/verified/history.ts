@@ -16,7 +16,7 @@ import {
 } from '../../../ledger/chain-verifier.ts';
 import { headersBelow } from '../../../ledger/chain-walk.ts';
 import { epochAfter } from '../../../ledger/system-transactions.ts';
-import type { ReceiptBatch } from '../block-client.ts';
+import type { ReceiptBatch } from '../validators/block-client.ts';
 import { behind } from './failures.ts';
 import type { Heads } from './heads.ts';
 import { claimedBlock, falseReceipt, positionIn, receiptHeight } from './hints.ts';

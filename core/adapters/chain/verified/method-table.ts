@@ -3,7 +3,7 @@
  * node.
  */
 import type { Clock } from '../../../base/ports.ts';
-import type { ChainProvider } from '../ethers-provider.ts';
+import type { ChainProvider } from '../connection/ethers-provider.ts';
 import type { Follower } from './follower.ts';
 
 /** Each handler returns the JSON result. An `RpcError` reaches the caller as the matching error of ethers. */

@@ -6,10 +6,10 @@
 import { isError, keccak256, Wallet } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
-import { AccountKey } from '../../../sharing/signatures.ts';
+import { AccountKey } from '../../../sharing/chain/signatures.ts';
 import { poll } from '../../system/polling.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { isRefusal } from '../chain-failure.ts';
+import { isRefusal } from '../connection/chain-failure.ts';
 import { verifyBranch } from './branches.ts';
 import { halted } from './failures.ts';
 import type { Heads } from './heads.ts';

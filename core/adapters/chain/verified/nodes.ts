@@ -7,8 +7,8 @@ import { isAppError } from '../../../base/app-error.ts';
 import { VerificationError } from '../../../ledger/chain-verifier.ts';
 import { askFirst } from '../../http/connection/several-hosts.ts';
 import type { ServiceLog } from '../../http/server/http-service.ts';
-import { BlockClient } from '../block-client.ts';
-import type { NodeLink } from '../node-link.ts';
+import type { NodeLink } from '../connection/node-link.ts';
+import { BlockClient } from '../validators/block-client.ts';
 import type { Trust } from './trust.ts';
 
 /** In a search, the other nodes are asked once the first has taken this long. */

@@ -13,7 +13,7 @@ import { decoded, VerificationError } from '../../../ledger/chain-verifier.ts';
 import { quantity } from '../../../ledger/ethereum-json.ts';
 import { rpcErrorCodes } from '../../../ledger/json-rpc.ts';
 import { proofBytesMax, provedState, type StateProof, type TrieState } from '../../../ledger/state-proof.ts';
-import { hexBytes } from '../block-client.ts';
+import { hexBytes } from '../validators/block-client.ts';
 import { askAll, rpcErrorIn } from './all-nodes.ts';
 import { behind } from './failures.ts';
 import type { MethodContext } from './method-table.ts';

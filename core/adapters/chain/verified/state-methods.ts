@@ -9,7 +9,7 @@ import { quantity } from '../../../ledger/ethereum-json.ts';
 import { address, call } from '../../../ledger/ethereum-params.ts';
 import { RpcError, rpcErrorCodes } from '../../../ledger/json-rpc.ts';
 import type { TrieState } from '../../../ledger/state-proof.ts';
-import { RETURN_BLOCK_TIME } from '../node-time.ts';
+import { RETURN_BLOCK_TIME } from '../connection/node-time.ts';
 import { estimateGas } from './gas-estimates.ts';
 import type { MethodContext, MethodTable } from './method-table.ts';
 import { ProofReader } from './proof-reader.ts';

@@ -4,8 +4,8 @@
  * evidence of a fork. A checkpoint is a block that the network file names as the starting point for verification.
  */
 import { z } from 'zod';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { ledgerEpochSchema } from '../epoch-schema.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
+import { ledgerEpochSchema } from '../validators/epoch-schema.ts';
 
 const hash = hexOfLength(32);
 const height = z.int().min(0);

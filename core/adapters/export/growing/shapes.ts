@@ -10,9 +10,9 @@ import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
 import type { Table } from '../../../dataset/table/table.ts';
 import { bucketAccess, destinationFields } from '../../../operations/destination.ts';
 import { offerIdText, path } from '../../../operations/shapes.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { cadenceSchema } from '../../../sharing/listings/periods.ts';
 import { checkResults } from '../../../sharing/listings/template-check.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 
 export const seriesShape = z.object({ title: z.string().max(300), unit: z.string().max(100), kind: z.enum(KINDS) });
 export type Series = z.infer<typeof seriesShape>;

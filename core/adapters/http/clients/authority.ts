@@ -8,16 +8,6 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
-  admissionCoinsSchema,
-  admissionListSchema,
-  admissionReceiptSchema,
-  admissionsUnsupported,
-  type IssuedAdmission,
-  issuedAdmissionSchema,
-  type NewAdmission,
-} from '../../../sharing/admission-messages.ts';
-import { type Auditor, auditorResponseSchema, type ChainReaders, chainReadersSchema, type NewAuditor } from '../../../sharing/auditors.ts';
-import {
   type Approval,
   approvalListSchema,
   approvalSchema,
@@ -26,9 +16,24 @@ import {
   startingCoinsSchema,
 } from '../../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
-import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
-import { type NameDecision, nameListSchema, nameStatusSchema, type RequestedName } from '../../../sharing/name-messages.ts';
-import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
+import {
+  type Auditor,
+  auditorResponseSchema,
+  type ChainReaders,
+  chainReadersSchema,
+  type NewAuditor,
+} from '../../../sharing/chain/auditors.ts';
+import {
+  admissionCoinsSchema,
+  admissionListSchema,
+  admissionReceiptSchema,
+  admissionsUnsupported,
+  type IssuedAdmission,
+  issuedAdmissionSchema,
+  type NewAdmission,
+} from '../../../sharing/membership/admission-messages.ts';
+import { namesUnsupported } from '../../../sharing/membership/confirmed-name.ts';
+import { type NameDecision, nameListSchema, nameStatusSchema, type RequestedName } from '../../../sharing/membership/name-messages.ts';
 import {
   type RequestedRole,
   type RoleDecision,
@@ -36,7 +41,8 @@ import {
   roleListSchema,
   roleStatusSchema,
   rolesUnsupported,
-} from '../../../sharing/role-requests.ts';
+} from '../../../sharing/membership/role-requests.ts';
+import type { AuthorityCard, Network } from '../../../sharing/network/network-file.ts';
 import { poll, retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';

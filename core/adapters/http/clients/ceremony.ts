@@ -13,7 +13,7 @@ import {
   type HostResponse,
   hostResponseSchema,
   progressSchema,
-} from '../../../sharing/ceremony.ts';
+} from '../../../sharing/network/ceremony.ts';
 import type { ArtifactFile } from '../../proving/artifact-files.ts';
 import type { ArtifactSource } from '../../proving/artifact-store.ts';
 import { poll } from '../../system/polling.ts';

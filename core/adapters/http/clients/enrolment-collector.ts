@@ -7,7 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { largestGroup, noMajority, type PanelMember } from '../../../sharing/authorities/panel.ts';
-import type { SignedEnrolment } from '../../../sharing/enrolment.ts';
+import type { SignedEnrolment } from '../../../sharing/membership/enrolment.ts';
 import type { RequestSigner } from '../request-signature.ts';
 import type { PanelClient } from './panel.ts';
 import type { PkgClient } from './pkg.ts';

@@ -6,7 +6,7 @@
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import type { Panel, PanelMember, PanelResponses } from '../../../sharing/authorities/panel.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';

@@ -17,13 +17,14 @@ import { openBox } from '../../../crypto/message-box.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
-import { type AdmissionOutcome, admissionOutcomeSchema } from '../../../sharing/admission-messages.ts';
-import type { AdmissionProof } from '../../../sharing/admission-proof.ts';
 import { grantedCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../../../sharing/authorities/key-part-messages.ts';
-import { entityRolesAll } from '../../../sharing/chain-reader.ts';
-import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
+import { entityRolesAll } from '../../../sharing/chain/chain-reader.ts';
+import { AccountKey } from '../../../sharing/chain/signatures.ts';
+import { type AdmissionOutcome, admissionOutcomeSchema } from '../../../sharing/membership/admission-messages.ts';
+import type { AdmissionProof } from '../../../sharing/membership/admission-proof.ts';
+import { namesUnsupported } from '../../../sharing/membership/confirmed-name.ts';
 import {
   contractDomain,
   enrolmentTypes,
@@ -31,8 +32,9 @@ import {
   possessionTypes,
   revocationTypes,
   type SignedEnrolment,
-} from '../../../sharing/enrolment.ts';
-import { type NameRequest, type NameStatus, nameStatusSchema } from '../../../sharing/name-messages.ts';
+} from '../../../sharing/membership/enrolment.ts';
+import { type NameRequest, type NameStatus, nameStatusSchema } from '../../../sharing/membership/name-messages.ts';
+import { type RoleRequest, type RoleStatus, roleStatusSchema, rolesUnsupported } from '../../../sharing/membership/role-requests.ts';
 import {
   type Applicant,
   type ApplicationList,
@@ -52,9 +54,7 @@ import {
   pseudonymListSchema,
   type RevocationList,
   revocationListSchema,
-} from '../../../sharing/pkg-messages.ts';
-import { type RoleRequest, type RoleStatus, roleStatusSchema, rolesUnsupported } from '../../../sharing/role-requests.ts';
-import { AccountKey } from '../../../sharing/signatures.ts';
+} from '../../../sharing/messages/pkg-messages.ts';
 import {
   type ComparisonResponse,
   comparisonResponseSchema,

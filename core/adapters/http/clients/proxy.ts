@@ -9,18 +9,18 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
-import type { NameEntry } from '../../../sharing/confirmed-name.ts';
+import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
+import type { Letter, MailboxAddress, MailboxState } from '../../../sharing/mailboxes/letter.ts';
+import { MAILBOX_JSON_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
+import type { NameEntry } from '../../../sharing/membership/confirmed-name.ts';
+import { type NamePage, namePageSchema } from '../../../sharing/membership/name-pages.ts';
 import {
   type CopyStatus,
   copyStatusSchema,
   type InventoryCursor,
   type InventoryPage,
   inventoryPageSchema,
-} from '../../../sharing/copies.ts';
-import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
-import type { Letter, MailboxAddress, MailboxState } from '../../../sharing/mailboxes/letter.ts';
-import { MAILBOX_JSON_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
-import { type NamePage, namePageSchema } from '../../../sharing/name-pages.ts';
+} from '../../../sharing/messages/copies.ts';
 import {
   type DeletionReceipt,
   deletionReceiptSchema,
@@ -34,7 +34,7 @@ import {
   storedGrantSchema,
   storedHeaderSchema,
   uploadIdOf,
-} from '../../../sharing/proxy-messages.ts';
+} from '../../../sharing/messages/proxy-messages.ts';
 import { type CataloguePage, type Entry, pageSchema, storedEntrySchema } from '../../../sharing/trade/catalogue.ts';
 import { type DeletionOrder, deletionMarkSchema, deletionResponseSchema } from '../../../sharing/trade/deletion.ts';
 import {

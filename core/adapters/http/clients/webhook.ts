@@ -5,7 +5,7 @@
 import { AppError, type ErrorData, isAppError } from '../../../base/app-error.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { isAllowedUrl } from '../../../sharing/network-file.ts';
+import { isAllowedUrl } from '../../../sharing/network/network-file.ts';
 import { responseTimeout } from '../../system/timeout.ts';
 import { connectionFault } from '../connection/connection-reason.ts';
 import { send } from '../connection/outgoing.ts';

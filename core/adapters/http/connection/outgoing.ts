@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createSecureContext, getCACertificates, type SecureContext, setDefaultCACertificates } from 'node:tls';
-import type { NetworkAuthority } from '../../../sharing/network-file.ts';
+import type { NetworkAuthority } from '../../../sharing/network/network-file.ts';
 import { WebProxyAgent } from './web-proxy-agent.ts';
 
 /** A URL, and the certificate authority of the network that the URL belongs to. */

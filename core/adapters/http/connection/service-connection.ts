@@ -13,7 +13,7 @@ import { tryParseJson } from '../../../base/json.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
-import { isAllowedUrl } from '../../../sharing/network-file.ts';
+import { isAllowedUrl } from '../../../sharing/network/network-file.ts';
 import { sleep } from '../../system/polling.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { accessHeader, type RequestSigner, signRequest } from '../request-signature.ts';

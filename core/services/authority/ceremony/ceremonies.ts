@@ -10,8 +10,8 @@ import { AppError } from '../../../base/app-error.ts';
 import { majorityOf } from '../../../base/quorums.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { Beginning, Hosted, Progress } from '../../../sharing/ceremony.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import type { Beginning, Hosted, Progress } from '../../../sharing/network/ceremony.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import {
   awaitedNodes,
   type CeremonyRequest,
@@ -25,7 +25,7 @@ import {
   trustsPowers,
 } from '../../../sharing/nodes/ceremony.ts';
 import { withAccount } from '../../../sharing/nodes/plan-effects.ts';
-import { proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { proposerOf } from '../../../sharing/nodes/plan-text.ts';
 import { ceremonyPlanned, foreignPowers } from '../../ceremony/errors.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { AuthorityContext } from '../context.ts';

@@ -3,14 +3,14 @@
  * the ceremony at the company that proposed it. It begins the ceremony, closes each phase when all nodes have contributed, and publishes a
  * market contract with the new keys. Each run derives the next step from the stored state, so a restart loses only the running computation.
  */
-import { nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { nameEffect } from '../../../adapters/chain/contracts/call-effects.ts';
 import { sleep, unlessAborted } from '../../../adapters/system/polling.ts';
-import type { Hosted, Progress } from '../../../sharing/ceremony.ts';
-import { networkFileHash, signNetworkFile } from '../../../sharing/network-file.ts';
+import type { Hosted, Progress } from '../../../sharing/network/ceremony.ts';
+import { networkFileHash, signNetworkFile } from '../../../sharing/network/network-file.ts';
 import { awaitedNodes } from '../../../sharing/nodes/ceremony.ts';
 import { stepSupport } from '../../../sharing/nodes/plan.ts';
 import { sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
-import { proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { proposerOf } from '../../../sharing/nodes/plan-text.ts';
 import { deployKeys, marketWithKeys } from '../../ceremony/market.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { AuthorityContext } from '../context.ts';

@@ -16,6 +16,8 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import {
   type Beginning,
   type CeremonyFile,
@@ -30,9 +32,7 @@ import {
   type Outcome,
   outcomeSchema,
   type Progress,
-} from '../../../sharing/ceremony.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+} from '../../../sharing/network/ceremony.ts';
 import { BackgroundStep } from '../../ceremony/background-step.ts';
 import { checkFiles } from '../../ceremony/checks.ts';
 import { ceremonyExists, ceremonyNotOpen, contributionRefused } from '../../ceremony/errors.ts';

@@ -2,7 +2,7 @@
  * A plan is a proposed change to the network, which the companies that run it must approve.
  * These functions find the plans that propose a ceremony, in which the companies together make new proving keys.
  */
-import { keysId } from '../../../sharing/ceremony.ts';
+import { keysId } from '../../../sharing/network/ceremony.ts';
 import { newestKeysId } from '../../../sharing/nodes/plan-steps.ts';
 import type { AuthorityContext } from '../context.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from '../plans/store.ts';

@@ -5,10 +5,10 @@
  * The policy also checks the proving keys before every other signature of a network file.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { argumentsOf, isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { argumentsOf, isSameEffect, nameEffect } from '../../../adapters/chain/contracts/call-effects.ts';
 import { say } from '../../../base/sentence.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../sharing/network/network-file.ts';
 import { fulfilsPlan } from '../../../sharing/nodes/ceremony.ts';
 import { readStepSupport } from '../../../sharing/nodes/plan.ts';
 import { sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';

@@ -6,8 +6,8 @@
 import { isAppError } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { type Ceremony, digestOf, usesPublicFile } from '../../../sharing/ceremony.ts';
-import type { TradeMarket } from '../../../sharing/network-file.ts';
+import { type Ceremony, digestOf, usesPublicFile } from '../../../sharing/network/ceremony.ts';
+import type { TradeMarket } from '../../../sharing/network/network-file.ts';
 import { listsNode, type OwnCode } from '../../../sharing/nodes/ceremony.ts';
 import { checkNewKeys } from '../../ceremony/checks.ts';
 import { servedFiles } from '../../ceremony/key-copies.ts';

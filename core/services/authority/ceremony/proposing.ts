@@ -9,7 +9,7 @@ import { say } from '../../../base/sentence.ts';
 import { deadlineAfter } from '../../../sharing/authorities/approvals.ts';
 import { type CeremonyRequest, type CeremonyResponse, namesOf } from '../../../sharing/nodes/ceremony.ts';
 import { effectsOf, withAccount } from '../../../sharing/nodes/plan-effects.ts';
-import { proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { proposerOf } from '../../../sharing/nodes/plan-text.ts';
 import { ceremonyExists, ceremonyPlanned, nodesTooOld } from '../../ceremony/errors.ts';
 import type { AuthorityContext } from '../context.ts';
 import { verifiedState } from '../plans/state.ts';

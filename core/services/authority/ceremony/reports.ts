@@ -10,7 +10,7 @@ import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import { type NodeState, type Report, type ReportRequest, reportSchema } from '../../../sharing/nodes/ceremony.ts';
 import { nodesTooOld } from '../../ceremony/errors.ts';
 import type { AuthorityContext } from '../context.ts';

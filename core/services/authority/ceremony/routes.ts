@@ -13,8 +13,8 @@ import {
   CEREMONY_FILE_BYTES_MAX,
   closingSchema,
   contributionSchema,
-} from '../../../sharing/ceremony.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+} from '../../../sharing/network/ceremony.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import { reportRequestSchema } from '../../../sharing/nodes/ceremony.ts';
 import { fileSizeInvalid } from '../../ceremony/errors.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';

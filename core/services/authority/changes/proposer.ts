@@ -26,8 +26,8 @@ import { type Blocker, driveAttempt } from '../../../sharing/authorities/changes
 import type { ChangeProgress } from '../../../sharing/authorities/changes/progress.ts';
 import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 import { type ChangeHandler, expectedOutcome, outcomeOf } from './handler.ts';

@@ -3,10 +3,10 @@
  * it. The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
-import { providerOf } from '../../../adapters/chain/connect.ts';
-import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
-import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { providerOf } from '../../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../../adapters/chain/connection/ethers-provider.ts';
+import { encodeCall } from '../../../adapters/chain/contracts/contract-calls.ts';
+import { sendAndWait } from '../../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';

@@ -6,10 +6,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { isKnownCode } from '../../../adapters/chain/code-check.ts';
-import { providerOf } from '../../../adapters/chain/connect.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../../adapters/chain/connection/connect.ts';
+import { isKnownCode } from '../../../adapters/chain/contracts/code-check.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/readers/ethers-authorities.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -27,8 +27,8 @@ import {
 import { hasCard, requireOnlyListChanged, wrongCard } from '../../../sharing/authorities/changes/list.ts';
 import type { FoundingProposal } from '../../../sharing/authorities/founding-file.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
-import { hexUpTo } from '../../../sharing/enrolment.ts';
-import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { hexUpTo } from '../../../sharing/membership/enrolment.ts';
+import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network/network-file.ts';
 import { noteShare } from '../../company/backup-notes.ts';
 import type { Freshness } from '../../hosting/service-chain.ts';
 import { requireKnownContracts } from '../../network/renewal.ts';

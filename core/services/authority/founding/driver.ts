@@ -12,7 +12,7 @@ import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { proposalCode } from '../../../sharing/authorities/changes/document.ts';
 import { FOUNDING_BODY_BYTES_MAX, planInvalid } from '../../../sharing/authorities/founding-file.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
 import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, foundingOrderSchema, foundingPlanSchema } from '../../../sharing/nodes/founding.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';

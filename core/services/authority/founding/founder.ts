@@ -7,8 +7,8 @@
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
-import { providerOf } from '../../../adapters/chain/connect.ts';
-import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { providerOf } from '../../../adapters/chain/connection/connect.ts';
+import { askValidators } from '../../../adapters/chain/validators/epoch-reader.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { writeJsonAtomically } from '../../../adapters/system/atomic-file.ts';
 import { say } from '../../../base/sentence.ts';
@@ -23,8 +23,8 @@ import {
   termsOf,
 } from '../../../sharing/authorities/changes/document.ts';
 import { FOUNDING_BODY_BYTES_MAX, type FoundingProposal, planInvalid } from '../../../sharing/authorities/founding-file.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import { founderRequestSchema } from '../../../sharing/nodes/founding.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';

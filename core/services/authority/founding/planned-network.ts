@@ -10,7 +10,7 @@ import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { marketIdOf, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { describeAuthorityChange } from '../../../sharing/authorities/changes/list.ts';
 import type { FoundingProposal } from '../../../sharing/authorities/founding-file.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import { networkNodeOf } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, requireFittingFounders } from '../../../sharing/nodes/founding.ts';
 import { layoutLimits, storageLayout, validatorLayout, validatorsEach } from '../../../sharing/nodes/layout.ts';

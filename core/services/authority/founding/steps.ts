@@ -4,9 +4,9 @@
  * deploys the contracts, and records the network file. Each step reads the chain first, so the whole series is safe to repeat.
  */
 import { z } from 'zod';
-import { providerOf } from '../../../adapters/chain/connect.ts';
-import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
+import { providerOf } from '../../../adapters/chain/connection/connect.ts';
+import { deployAuthorities } from '../../../adapters/chain/contracts/contract-deployment.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { retry } from '../../../adapters/system/polling.ts';
@@ -15,9 +15,9 @@ import { toHex } from '../../../base/bytes.ts';
 import { english, listed, type Sentence, say } from '../../../base/sentence.ts';
 import { changeResponseSchema, isSignedPiece, type Piece } from '../../../sharing/authorities/changes/document.ts';
 import { withHash } from '../../../sharing/authorities/founding-file.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
 import { type DeploymentSite, deployerAt, deployNetwork } from '../../founding/deployment.ts';
 import { recordFile, stateOf } from '../../founding/first-file.ts';

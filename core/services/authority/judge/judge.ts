@@ -22,11 +22,11 @@ import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algeb
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
 import { textsAsked } from '../../../proofs/conditions/texts.ts';
-import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
+import type { ChainDataRecord } from '../../../sharing/chain/chain-reader.ts';
 import { type Delivery, deliveryIn } from '../../../sharing/listings/delivery.ts';
-import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-file.ts';
-import { holdersOf, proxiesOfAll } from '../../../sharing/network-proxies.ts';
-import { downloadTimeoutMs } from '../../../sharing/proxy-messages.ts';
+import { downloadTimeoutMs } from '../../../sharing/messages/proxy-messages.ts';
+import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network/network-file.ts';
+import { holdersOf, proxiesOfAll } from '../../../sharing/network/network-proxies.ts';
 import { isSealedSale } from '../../../sharing/seal/sale.ts';
 import { identityOfDataset, type RecordDeployment, readHeader } from '../../../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';

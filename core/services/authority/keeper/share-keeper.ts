@@ -26,7 +26,7 @@ import { encodeIdentityKey, encodePublicParameters } from '../../../crypto/schem
 import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { isTwin, makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../../crypto/sealed-shares.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import type { Documents } from '../../../sharing/documents/documents.ts';
 import { openAccountKey } from '../account.ts';
 import { type Pending, Shares } from './shares.ts';
 

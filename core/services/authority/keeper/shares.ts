@@ -12,8 +12,8 @@ import { type KeyShare, wholeShareOf } from '../../../crypto/key-parts.ts';
 import { type G2Element, g2Bytes, type PairingEngine } from '../../../crypto/pairing-engine.ts';
 import { decodeMasterSecret } from '../../../crypto/scheme-encodings.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
-import { type Documents, singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../../../sharing/enrolment.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength, hexUpTo } from '../../../sharing/membership/enrolment.ts';
 import { accountDocument } from '../account.ts';
 
 /**

@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
-import { type IssuedAdmission, issuedAdmissionSchema } from '../../../sharing/admission-messages.ts';
-import { type Documents, documentFamily, loadAll } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { type Documents, documentFamily, loadAll } from '../../../sharing/documents/documents.ts';
+import { type IssuedAdmission, issuedAdmissionSchema } from '../../../sharing/membership/admission-messages.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 
 const recordSchema = z.strictObject({
   ...issuedAdmissionSchema.shape,

@@ -10,6 +10,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
 import { say } from '../../../base/sentence.ts';
+import { entityRoles } from '../../../sharing/chain/chain-reader.ts';
 import {
   type AdmissionOutcome,
   admissionUseRequestSchema,
@@ -18,10 +19,9 @@ import {
   type NewAdmission,
   needsHandOver,
   newAdmissionSchema,
-} from '../../../sharing/admission-messages.ts';
-import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../sharing/admission-proof.ts';
-import { entityRoles } from '../../../sharing/chain-reader.ts';
-import type { Applicant } from '../../../sharing/pkg-messages.ts';
+} from '../../../sharing/membership/admission-messages.ts';
+import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../sharing/membership/admission-proof.ts';
+import type { Applicant } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { type AdmissionRecord, type AdmissionStore, admissionAsOf } from './admission-store.ts';
 import { applicantOf } from './enrolments.ts';

@@ -12,6 +12,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { type Hex, isHex } from '../../../base/bytes.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { AccountKey, signerOfDigest } from '../../../sharing/chain/signatures.ts';
 import {
   contractDomain,
   type Enrolment,
@@ -21,7 +22,7 @@ import {
   possessionTypes,
   revocationTypes,
   type SignedEnrolment,
-} from '../../../sharing/enrolment.ts';
+} from '../../../sharing/membership/enrolment.ts';
 import {
   type Applicant,
   type ApplicationStatus,
@@ -33,8 +34,7 @@ import {
   pkgMessagesVersion,
   type RevocationList,
   updateNeeded,
-} from '../../../sharing/pkg-messages.ts';
-import { AccountKey, signerOfDigest } from '../../../sharing/signatures.ts';
+} from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { enrolmentTimeMs } from '../enrolment-time.ts';
 import { type Application, newApplication } from './state.ts';

@@ -5,8 +5,8 @@
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
-import { documentFamily } from '../../../sharing/documents.ts';
-import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+import { documentFamily } from '../../../sharing/documents/documents.ts';
+import { applicationUnknown } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';

@@ -23,8 +23,8 @@ import {
   memberSchema,
 } from '../../../sharing/authorities/member-lists.ts';
 import { panelOf } from '../../../sharing/authorities/panel.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityContext } from '../context.ts';
 import { askPeers } from '../peers.ts';

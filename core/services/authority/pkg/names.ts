@@ -13,9 +13,9 @@ import type { Hex } from '../../../base/bytes.ts';
 import { looksAlike } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
 import type { MemberName } from '../../../sharing/authorities/member-lists.ts';
-import { signName } from '../../../sharing/confirmed-name.ts';
-import { documentFamily, loadAll } from '../../../sharing/documents.ts';
-import { hexOfLength, nameStates } from '../../../sharing/enrolment.ts';
+import { documentFamily, loadAll } from '../../../sharing/documents/documents.ts';
+import { signName } from '../../../sharing/membership/confirmed-name.ts';
+import { hexOfLength, nameStates } from '../../../sharing/membership/enrolment.ts';
 import {
   type NameDecision,
   type NameRequest,
@@ -23,8 +23,8 @@ import {
   nameDecisionSchema,
   nameFixed,
   nameRequestSchema,
-} from '../../../sharing/name-messages.ts';
-import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+} from '../../../sharing/membership/name-messages.ts';
+import { applicationUnknown } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 

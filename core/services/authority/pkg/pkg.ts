@@ -7,10 +7,10 @@
 import type { FastifyInstance } from 'fastify';
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import type { RunningService } from '../../../adapters/http/server/http-service.ts';
-import type { TransactionSender } from '../../../sharing/chain.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
-import { Outbox } from '../../../sharing/outbox.ts';
+import type { TransactionSender } from '../../../sharing/chain/chain.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import { tradeMessagesVersion } from '../../../sharing/trade/messages.ts';
+import { Outbox } from '../../../sharing/workflows/outbox.ts';
 import { refuseOlderPrograms } from '../../hosting/closed-network.ts';
 import { addAllowances } from '../allowance-task.ts';
 import { Approvals } from '../approvals.ts';

@@ -5,9 +5,9 @@
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import { auditorSchema } from '../../../sharing/auditors.ts';
-import { type Documents, singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { auditorSchema } from '../../../sharing/chain/auditors.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 
 const readersSchema = z.strictObject({
   version: z.literal(1),

@@ -7,15 +7,15 @@
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import { AppError } from '../../../base/app-error.ts';
-import { entityRoles } from '../../../sharing/chain-reader.ts';
-import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+import { entityRoles } from '../../../sharing/chain/chain-reader.ts';
 import {
   type RoleDecision,
   type RoleRequest,
   type RoleStatus,
   roleDecisionSchema,
   roleRequestSchema,
-} from '../../../sharing/role-requests.ts';
+} from '../../../sharing/membership/role-requests.ts';
+import { applicationUnknown } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';

@@ -8,7 +8,7 @@ import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
-import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+import { applicationUnknown } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Proposals } from '../proposals.ts';
 import { type StartingSignatures, startingCoinsCall } from '../starting-signatures.ts';

@@ -9,10 +9,10 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import { type Documents, documentFamily, loadAll } from '../../../sharing/documents.ts';
-import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
-import type { Applicant } from '../../../sharing/pkg-messages.ts';
-import { roleStatusSchema } from '../../../sharing/role-requests.ts';
+import { type Documents, documentFamily, loadAll } from '../../../sharing/documents/documents.ts';
+import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../sharing/membership/enrolment.ts';
+import { roleStatusSchema } from '../../../sharing/membership/role-requests.ts';
+import type { Applicant } from '../../../sharing/messages/pkg-messages.ts';
 
 const applicationSchema = z.strictObject({
   version: z.literal(1),

@@ -14,7 +14,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
 import { isSignedPiece } from '../../../sharing/authorities/changes/document.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import {
   type Consents,

@@ -4,8 +4,8 @@
  * proposing company attempts a step first, and if the step stalls, the other approving companies take over one after another. This is safe,
  * because the chain accepts each step only once.
  */
-import { nameEffect } from '../../../adapters/chain/call-effects.ts';
-import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { nameEffect } from '../../../adapters/chain/contracts/call-effects.ts';
+import { deployMarket } from '../../../adapters/chain/contracts/contract-deployment.ts';
 import { unlessAborted } from '../../../adapters/system/polling.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -13,10 +13,10 @@ import { english, say, sentenceOf } from '../../../base/sentence.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import { contentWithList } from '../../../sharing/authorities/changes/list.ts';
 import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
-import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sharing/network/network-file.ts';
 import { stepSupport } from '../../../sharing/nodes/plan.ts';
 import { type FileStep, maySignFinalFile, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
-import { describePlanStep } from '../../../sharing/nodes/plan-words.ts';
+import { describePlanStep } from '../../../sharing/nodes/plan-text.ts';
 import { infoAt } from '../../company/authority-cards.ts';
 import type { Ceremonies } from '../ceremony/ceremonies.ts';
 import type { ChangeProposer } from '../changes/proposer.ts';

@@ -5,10 +5,10 @@
  * approvals.
  */
 import canonicalize from 'canonicalize';
-import { isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { isSameEffect, nameEffect } from '../../../adapters/chain/contracts/call-effects.ts';
 import { say } from '../../../base/sentence.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
-import { isPadded, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { isPadded, networkFileHash, readNetworkFile } from '../../../sharing/network/network-file.ts';
 import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { readStepSupport } from '../../../sharing/nodes/plan.ts';
 import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';

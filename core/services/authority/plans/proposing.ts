@@ -3,7 +3,7 @@
  * approve once. The request names joining companies by their cards, which hold a node's URL and public keys.
  * This module checks that the plan can succeed, stores it, and records our own company's approval.
  */
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -12,7 +12,7 @@ import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import { type Plan, type PlanRequest, planInvalid } from '../../../sharing/nodes/plan.ts';
 import { companiesIn, effectsOf, locksOutOlderMembers, type PlanEffects, sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
-import { confirmationNeeded } from '../../../sharing/nodes/plan-words.ts';
+import { confirmationNeeded } from '../../../sharing/nodes/plan-text.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import type { AuthorityContext } from '../context.ts';

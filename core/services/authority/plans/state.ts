@@ -2,8 +2,8 @@
  * A plan is an approved change to the network with several steps, such as adding or removing a company. This module finds a plan's next
  * step from the chain that this authority has verified, and builds the contract calls that the companies sign for each step.
  */
-import { type CallEffect, orderEffect, paymentEffect } from '../../../adapters/chain/call-effects.ts';
-import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { type CallEffect, orderEffect, paymentEffect } from '../../../adapters/chain/contracts/call-effects.ts';
+import { askValidators } from '../../../adapters/chain/validators/epoch-reader.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -11,7 +11,7 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { encodeMembershipOrder } from '../../../ledger/system-transactions.ts';
 import { orderFor } from '../../../ledger/validator-changes.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
-import { networkFileHash } from '../../../sharing/network-file.ts';
+import { networkFileHash } from '../../../sharing/network/network-file.ts';
 import { lastSecondOf, type NetworkState, planInvalid } from '../../../sharing/nodes/plan.ts';
 import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
 import { nextStep, type PlanStep } from '../../../sharing/nodes/plan-steps.ts';

@@ -8,14 +8,14 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { isSignedPiece, signPiece } from '../../../sharing/authorities/changes/document.ts';
-import { REVOKED_ACCESS_MS } from '../../../sharing/chain-access.ts';
-import { documentFamily, loadAll } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { REVOKED_ACCESS_MS } from '../../../sharing/chain/chain-access.ts';
+import { documentFamily, loadAll } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import { type Consents, consentsSchema, lastSecondOf, planCode, planId, planSchema } from '../../../sharing/nodes/plan.ts';
 import { effectsOf, type PlanEffects, withAccount } from '../../../sharing/nodes/plan-effects.ts';
 import type { PlanProgress } from '../../../sharing/nodes/plan-progress.ts';
 import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
-import { describePlan, proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { describePlan, proposerOf } from '../../../sharing/nodes/plan-text.ts';
 import { type Approvals, approvalsFull, othersAmong } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 

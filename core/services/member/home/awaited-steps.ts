@@ -5,10 +5,10 @@
  * Only the outbox then knows that the user must not discard it, and in which block it was recorded.
  */
 import { z } from 'zod';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
-import type { Documents } from '../../../sharing/documents.ts';
-import { type IsAwaited, isDamage } from '../../../sharing/finished-steps.ts';
+import { datasetDocument } from '../../../sharing/datasets/dataset-record.ts';
+import type { Documents } from '../../../sharing/documents/documents.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
+import { type IsAwaited, isDamage } from '../../../sharing/workflows/finished-steps.ts';
 
 const recordSchema = z.object({ state: z.string() });
 

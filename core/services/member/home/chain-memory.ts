@@ -11,9 +11,9 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import { type Documents, singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { isDamage } from '../../../sharing/finished-steps.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
+import { isDamage } from '../../../sharing/workflows/finished-steps.ts';
 
 /** The most blocks to remember. One is enough, unless several transactions end before the index reads the chain again. */
 const BLOCKS_MAX = 16;

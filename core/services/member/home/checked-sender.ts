@@ -5,7 +5,7 @@
  */
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { markOfAnchor } from '../../../adapters/chain/index/verified-events.ts';
-import type { TransactionSender } from '../../../sharing/chain.ts';
+import type { TransactionSender } from '../../../sharing/chain/chain.ts';
 import { type ChainMemory, networkRestored } from './chain-memory.ts';
 
 export function checkedSender(

@@ -9,7 +9,7 @@ import { hostsAndPorts } from '../../../base/hosts.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import type { ConnectionPartView, ConnectionView } from '../../../operations/connection.ts';
-import type { IndexStatus } from '../../../sharing/chain-index.ts';
+import type { IndexStatus } from '../../../sharing/chain/chain-index.ts';
 
 /** A success counts for this long. The chain is polled every 10 seconds, and the services are probed every minute. */
 export const VALID_MS = { chain: 30_000, service: 120_000 };

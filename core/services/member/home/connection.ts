@@ -12,7 +12,7 @@ import { setResponseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { type ConnectionView, connectionParts } from '../../../operations/connection.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { answeringPart, authoritiesPart, chainPart, connectionOf, type Evidence, hasAnswered, storagePart } from './connection-rules.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
 

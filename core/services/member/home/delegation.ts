@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 
 export const weiText = z.string().regex(/^\d{1,78}$/);
 

@@ -3,8 +3,8 @@
  * The amount is in wei, the smallest unit of a coin. A default applies until the user sets a limit.
  */
 import { z } from 'zod';
-import { defaultFeeLimit } from '../../../adapters/chain/fees.ts';
-import { type Documents, singleDocument } from '../../../sharing/documents.ts';
+import { defaultFeeLimit } from '../../../adapters/chain/transactions/fees.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents/documents.ts';
 
 const limitSchema = z.strictObject({ version: z.literal(1), wei: z.string().regex(/^\d+$/) });
 export const feeLimitDocument = singleDocument('fee-limit', limitSchema);

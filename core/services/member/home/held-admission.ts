@@ -8,13 +8,13 @@ import { z } from 'zod';
 import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
 import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
 import type { AppError } from '../../../base/app-error.ts';
-import { type Admission, admissionSchema } from '../../../sharing/admission.ts';
-import { type AdmissionOutcome, admissionRefusals, admissionRefused } from '../../../sharing/admission-messages.ts';
-import { proveAdmission } from '../../../sharing/admission-proof.ts';
 import { panelOf } from '../../../sharing/authorities/panel.ts';
-import { type Documents, singleDocument } from '../../../sharing/documents.ts';
-import type { Network } from '../../../sharing/network-file.ts';
-import type { Applicant } from '../../../sharing/pkg-messages.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents/documents.ts';
+import { type Admission, admissionSchema } from '../../../sharing/membership/admission.ts';
+import { type AdmissionOutcome, admissionRefusals, admissionRefused } from '../../../sharing/membership/admission-messages.ts';
+import { proveAdmission } from '../../../sharing/membership/admission-proof.ts';
+import type { Applicant } from '../../../sharing/messages/pkg-messages.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 
 const heldSchema = z.strictObject({
   version: z.literal(1),

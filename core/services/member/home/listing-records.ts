@@ -3,10 +3,10 @@
  * Each change makes a new signed version, which is sent to the storage nodes. Only selling/listings/own-listings.ts writes these documents.
  */
 import { z } from 'zod';
-import { documentFamily } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../sharing/documents/documents.ts';
 import { type Listing, listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
 import { shareSchema } from '../../../sharing/listings/share-rules.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import type { LocalHome } from './ports.ts';
 
 const versionSchema = z.strictObject({ listing: listingSchema, signed: signedListingSchema });

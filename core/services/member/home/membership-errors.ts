@@ -6,7 +6,7 @@
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
-import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
+import { enrolmentBatchMax } from '../../../sharing/membership/enrolment.ts';
 
 const DELEGATE_WARNING_SECONDS = 60 * 86_400;
 export const roleLabels = { owner: say`owner`, consumer: say`buyer` };

@@ -3,7 +3,7 @@
  */
 import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
-import { type Documents, documentFamily, idsIn } from '../../../sharing/documents.ts';
+import { type Documents, documentFamily, idsIn } from '../../../sharing/documents/documents.ts';
 
 /**
  * Earlier releases stored here that the owner agreed to an offer although its readings overlap other data.

@@ -5,9 +5,9 @@
  * This is only a shortcut. Periods of earlier releases lack the suffix, so callers must still check a dataset's `ofFeed`.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
-import type { KindName } from '../../../sharing/document-kinds.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { datasetDocument } from '../../../sharing/datasets/dataset-record.ts';
+import type { KindName } from '../../../sharing/documents/document-kinds.ts';
+import type { Documents } from '../../../sharing/documents/documents.ts';
 
 const PREFIX: KindName = 'period-';
 const ID_DIGITS = 16;

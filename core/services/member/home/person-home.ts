@@ -14,10 +14,10 @@ import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
-import { type Documents, hexIdsIn, singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { datasetDocument } from '../../../sharing/datasets/dataset-record.ts';
+import { type Documents, hexIdsIn, singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
+import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network/network-file.ts';
 import { networkFileName } from '../../network/folders.ts';
 import { delegationSchema } from './delegation.ts';
 

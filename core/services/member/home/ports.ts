@@ -2,7 +2,7 @@
  * Three narrower views of `OpenHome`, the class that represents a member's open home. A function takes the smallest view that it needs.
  * Its signature then shows whether it works offline, reads the chain, or can spend money.
  */
-import type { OpenHome } from './participant.ts';
+import type { OpenHome } from './open-home.ts';
 
 type Storage = 'home' | 'documents' | 'record' | 'records' | 'tables' | 'folders' | 'receivedFolder';
 

@@ -5,9 +5,9 @@
 
 import type { AppError } from '../../../base/app-error.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
-import type { Documents } from '../../../sharing/documents.ts';
-import { retiredProxies } from '../../../sharing/network-proxies.ts';
-import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
+import type { Documents } from '../../../sharing/documents/documents.ts';
+import { failureToReport, resultsOf } from '../../../sharing/messages/service-ports.ts';
+import { retiredProxies } from '../../../sharing/network/network-proxies.ts';
 import type { CatalogueDeployment } from '../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';

@@ -6,12 +6,12 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import type { ChainCall } from '../../../sharing/chain.ts';
-import { holdersOf } from '../../../sharing/network-proxies.ts';
-import type { Guard } from '../../../sharing/outbox.ts';
+import type { ChainCall } from '../../../sharing/chain/chain.ts';
+import type { CeremonyWatch } from '../../../sharing/network/ceremony.ts';
+import { holdersOf } from '../../../sharing/network/network-proxies.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
-import { transferOf, type Watch } from '../../../sharing/watch.ts';
+import type { Guard } from '../../../sharing/workflows/outbox.ts';
+import { transferOf, type Watch } from '../../../sharing/workflows/watch.ts';
 import type { TradingHome } from './ports.ts';
 
 /** These calls begin a trade or lock money, so the market's proving keys are checked first. Calls that pay money back need no check. */

@@ -3,8 +3,8 @@
  * heavy tasks. Each part can be replaced.
  * The desktop app supplies its worker processes, and the test simulator supplies its own clock and injects faults.
  */
-import { type ConnectOptions, providerOf } from '../../../adapters/chain/connect.ts';
-import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
+import { type ConnectOptions, providerOf } from '../../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../../adapters/chain/connection/ethers-provider.ts';
 import { type FolderKeys, settleFolders } from '../../../adapters/datasets/home-folders.ts';
 import type { KeyedFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
@@ -20,8 +20,8 @@ import type { Clock, Random, Timers } from '../../../base/ports.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { Panel } from '../../../sharing/authorities/panel.ts';
-import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
-import type { TransferOptions } from '../../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../../sharing/messages/service-ports.ts';
+import type { Network, NetworkProxy } from '../../../sharing/network/network-file.ts';
 import { type FirstWorker, openFirstFiles } from '../../../version-1/index.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 

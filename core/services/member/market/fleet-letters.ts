@@ -6,11 +6,11 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { whileOnline } from '../../../sharing/chain/while-online.ts';
 import type { InvitationKey } from '../../../sharing/fleets/invitation.ts';
 import type { RefusalCause } from '../../../sharing/fleets/limits.ts';
 import type { Mailbox } from '../../../sharing/mailboxes/letter.ts';
-import { whileOnline } from '../../../sharing/while-online.ts';
-import type { OpenHome } from '../home/participant.ts';
+import type { OpenHome } from '../home/open-home.ts';
 
 /** Both sides use their first pseudonym, because a delegate (a member's home on an unattended computer) has no other. */
 export const FLEET_PSEUDONYM = 0;

@@ -22,7 +22,7 @@ import {
 } from '../../../sharing/mailboxes/letter.ts';
 import { GUEST_BOX_BYTES_MAX, OPENER_BOX_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
 import { newestLetters, requireAdmitted, rulesIn, stateOf } from '../../../sharing/mailboxes/slots.ts';
-import { failureToReport } from '../../../sharing/service-ports.ts';
+import { failureToReport } from '../../../sharing/messages/service-ports.ts';
 import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { type CatalogueSources, catalogueSources, sendToProxies } from '../home/storage-nodes.ts';

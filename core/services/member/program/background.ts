@@ -14,7 +14,7 @@ import { maintainMembership } from '../membership/identity/renewal.ts';
 import { maintainRoles } from '../membership/identity/roles.ts';
 import { watchConnection } from '../membership/network/connection-watch.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
-import { aboutMembership, type MemberContext } from '../work/member.ts';
+import { aboutMembership, type MemberContext } from '../work/member-context.ts';
 import { watchChain } from './chain-watch.ts';
 
 export { resumeJob } from './job-steps.ts';

@@ -5,11 +5,11 @@
  */
 import { isAppError } from '../../../base/app-error.ts';
 import type { Topic } from '../../../operations/shapes.ts';
-import type { ChainChanges } from '../../../sharing/chain-index.ts';
+import type { ChainChanges } from '../../../sharing/chain/chain-index.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
-import type { OpenHome } from '../home/participant.ts';
-import { fetchNewerNetwork } from '../home/participant-home.ts';
-import { type MemberContext, ownTopics } from '../work/member.ts';
+import { fetchNewerNetwork } from '../home/home-opening.ts';
+import type { OpenHome } from '../home/open-home.ts';
+import { type MemberContext, ownTopics } from '../work/member-context.ts';
 import { Notices } from './trade-notices.ts';
 import { unfinishedJobs } from './unfinished-jobs.ts';
 

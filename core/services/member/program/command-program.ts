@@ -8,9 +8,9 @@ import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { english } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { operations } from '../../../operations/table.ts';
-import { type HomeConfig, unlockMemberHome, withLatestNetwork } from '../home/participant-home.ts';
+import { type HomeConfig, unlockMemberHome, withLatestNetwork } from '../home/home-opening.ts';
 import { storedReport } from '../recovery/reconciliation/report.ts';
-import type { Call, MemberHost } from '../work/member.ts';
+import type { Call, MemberHost } from '../work/member-context.ts';
 import { type MemberProgram, openProgram, prepareForCommand } from './program.ts';
 
 /**

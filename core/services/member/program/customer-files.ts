@@ -15,11 +15,11 @@ import type { AdmissionOrder } from '../../../operations/admissions.ts';
 import type { CustomerView } from '../../../operations/invited-fleets.ts';
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../operations/operator.ts';
 import type { RequestOf } from '../../../operations/table.ts';
-import type { Admission } from '../../../sharing/admission.ts';
-import { admissionIdOf, admissionKeyOf } from '../../../sharing/admission-proof.ts';
 import { type FleetInvitation, fleetInvitationIn, invitationIdOf, makerCode, nameKey } from '../../../sharing/fleets/invitation.ts';
-import { invitationFileName } from '../../../sharing/joining-file.ts';
-import type { Call } from '../work/member.ts';
+import type { Admission } from '../../../sharing/membership/admission.ts';
+import { admissionIdOf, admissionKeyOf } from '../../../sharing/membership/admission-proof.ts';
+import { invitationFileName } from '../../../sharing/membership/joining-file.ts';
+import type { Call } from '../work/member-context.ts';
 
 type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
 

@@ -5,7 +5,7 @@
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { hasDocument } from '../../../sharing/documents.ts';
+import { hasDocument } from '../../../sharing/documents/documents.ts';
 import { isServed } from '../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
@@ -25,7 +25,7 @@ import { requireAgreementFor } from '../selling/shares/exposure.ts';
 import type { Attendant } from '../work/agenda/agenda.ts';
 import type { Outcome } from '../work/agenda/schedule.ts';
 import type { Job } from '../work/agenda/stored-jobs.ts';
-import type { MemberContext } from '../work/member.ts';
+import type { MemberContext } from '../work/member-context.ts';
 import { type Caller, type CallerWatch, watchFor } from '../work/progress.ts';
 
 const done: Outcome = { kind: 'done' };

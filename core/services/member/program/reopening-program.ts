@@ -7,10 +7,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { OpenHomeConfig } from '../home/participant.ts';
-import { fetchNewerNetwork, type HomeConfig, unlockMemberHome } from '../home/participant-home.ts';
+import { fetchNewerNetwork, type HomeConfig, unlockMemberHome } from '../home/home-opening.ts';
+import type { OpenHomeConfig } from '../home/open-home.ts';
 import { type RestoreOptions, type RestoreReport, restoreHome } from '../recovery/restore/restore.ts';
-import type { MemberContext, MemberHost } from '../work/member.ts';
+import type { MemberContext, MemberHost } from '../work/member-context.ts';
 import { type MemberProgram, openProgram } from './program.ts';
 import { runEnded } from './run/messages.ts';
 

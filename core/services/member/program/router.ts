@@ -9,7 +9,7 @@ import { type OperationName, operations } from '../../../operations/table.ts';
 import type { Fleets } from '../buying/fleets/fleets.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import type { Feature, OnFault } from '../work/feature.ts';
-import type { Handlers, MemberContext } from '../work/member.ts';
+import type { Handlers, MemberContext } from '../work/member-context.ts';
 
 type Running = Pick<Feature<never>, 'begin' | 'close'>;
 

@@ -5,9 +5,9 @@ import { isFree } from '../../../base/coins.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
-import type { ChainChanges } from '../../../sharing/chain-index.ts';
+import type { ChainChanges } from '../../../sharing/chain/chain-index.ts';
 import type { Order } from '../../../sharing/listings/order.ts';
-import { isPast } from '../../../sharing/terms.ts';
+import { isPast } from '../../../sharing/trade/deadline.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import { pricedOffer } from '../history/trades/own-trades.ts';
 import { removeCopies } from '../market/requests/request-copies.ts';
@@ -15,7 +15,7 @@ import { loadPublishedRequest, timeNow } from '../market/requests/views.ts';
 import { roleNames } from '../membership/identity/roles.ts';
 import { privateLabel } from '../membership/names/private-names.ts';
 import { bestMatch } from '../selling/offers/open-requests.ts';
-import { isOwn, type MemberContext, type Notice } from '../work/member.ts';
+import { isOwn, type MemberContext, type Notice } from '../work/member-context.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const noticeTexts: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {

@@ -3,12 +3,12 @@
  * The agenda, the member's queue of background jobs, uses this list to finish that work even if no job is stored for it.
  */
 
-import { hasDocument } from '../../../sharing/documents.ts';
+import { whileOnline } from '../../../sharing/chain/while-online.ts';
+import { hasDocument } from '../../../sharing/documents/documents.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
-import { whileOnline } from '../../../sharing/while-online.ts';
 import { unfinishedDeletions } from '../data/datasets/deletion-records.ts';
-import type { OpenHome } from '../home/participant.ts';
+import type { OpenHome } from '../home/open-home.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import type { JobName } from '../work/agenda/stored-jobs.ts';
 

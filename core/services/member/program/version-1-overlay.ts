@@ -27,7 +27,7 @@ import { listOffers } from '../history/trades/offer-list.ts';
 import { unknownOffer } from '../history/trades/offer-views.ts';
 import { listEarnings, listPayments } from '../history/trades/payments.ts';
 import { requireOwnerName } from '../membership/names/demands.ts';
-import { blockingErrorOf, type Handlers, type MemberContext } from '../work/member.ts';
+import { blockingErrorOf, type Handlers, type MemberContext } from '../work/member-context.ts';
 import { watchFor } from '../work/progress.ts';
 
 export type Version2Handlers = Omit<Handlers, keyof typeof version1Operations | 'requirement.reclaim'>;

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { SealingWatch } from '../../../adapters/datasets/folder-sealing.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import type { MemberHost } from './member.ts';
+import type { MemberHost } from './member-context.ts';
 
 export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
   const id = hash('sha256', `${job} ${home}`).slice(0, 24);

@@ -2,7 +2,7 @@
  * The interface that the features of a member's program implement, such as feeds or subscriptions. A feature has a handler for each
  * operation whose name starts with `Subject`, and may have background work. program/router.ts loads, starts and closes the features.
  */
-import type { Handlers } from './member.ts';
+import type { Handlers } from './member-context.ts';
 
 export interface Feature<Subject extends string> {
   readonly handlers: Handlers<Subject>;

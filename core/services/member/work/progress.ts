@@ -4,7 +4,7 @@
  * `watchFor` converts the callbacks of a trade's workflow into such reports.
  */
 import type { ProgressView } from '../../../operations/shapes.ts';
-import type { Watch } from '../../../sharing/watch.ts';
+import type { Watch } from '../../../sharing/workflows/watch.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 
 export interface Progress extends ProgressView {

@@ -6,7 +6,7 @@ import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { clockLagSecondsMax } from '../../../ledger/limits.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { validatorAt } from '../../network/validator-survey.ts';
 

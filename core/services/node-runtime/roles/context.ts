@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import { roleNames } from '../../company/node-folder.ts';
 import type { Metrics } from '../../launch/metrics.ts';
 import type { Running } from '../../launch/service-home.ts';

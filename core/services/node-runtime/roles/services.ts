@@ -3,7 +3,7 @@
  * same code as the standalone commands `vouchsafe validator|pkg|proxy`, and restarts if it fails or its settings change.
  */
 import { join } from 'node:path';
-import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { readNetworkFile } from '../../../sharing/network/network-file.ts';
 import { textIn } from '../../company/files.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { type Running, startOpened } from '../../launch/service-home.ts';

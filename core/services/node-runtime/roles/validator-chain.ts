@@ -13,7 +13,7 @@ import { voteLogName } from '../../../adapters/validator/vote-log.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { once } from '../../../base/once.ts';
 import { genesisHash, parseGenesisDocument } from '../../../ledger/genesis.ts';
-import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { readNetworkFile } from '../../../sharing/network/network-file.ts';
 import type { Duties } from '../../company/duties.ts';
 import { putJson } from '../../company/files.ts';
 import type { Chain } from '../../validator/creation.ts';

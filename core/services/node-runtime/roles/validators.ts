@@ -11,7 +11,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { groupMembersMin } from '../../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../../ledger/validators.ts';
-import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { readNetworkFile } from '../../../sharing/network/network-file.ts';
 import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.ts';
 import { jsonIn, putJson } from '../../company/files.ts';
 import { endpointHome, isAloneIn, isFounded, validatorHomes } from '../../company/node-folder.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../network/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';

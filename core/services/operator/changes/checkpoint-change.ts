@@ -3,7 +3,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import type { Checkpoint, Network } from '../../../sharing/network-file.ts';
+import type { Checkpoint, Network } from '../../../sharing/network/network-file.ts';
 import { withProvider } from '../../network/home-provider.ts';
 import { surveyCheckpoint } from '../inspection/checkpoint.ts';
 import { changeNetworkFile } from './publishing.ts';

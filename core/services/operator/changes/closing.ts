@@ -3,13 +3,13 @@
  * Each company's node then demands an access token.
  * Before publishing the change, this module checks that every validator runs in a node that enforces it.
  */
-import type { ValidatorStatus } from '../../../adapters/chain/validator-client.ts';
+import type { ValidatorStatus } from '../../../adapters/chain/validators/validator-client.ts';
 import type { AuthorityOperatorClient } from '../../../adapters/http/clients/authority.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import { closingChange, closingFault } from '../../../sharing/chain-access.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import { closingChange, closingFault } from '../../../sharing/chain/chain-access.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { validatorAt } from '../../network/validator-survey.ts';
 import { changeNetworkFile } from './publishing.ts';

@@ -6,8 +6,8 @@
 import { join } from 'node:path';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import { unpinnedEndpoints } from '../../../sharing/network-certificates.ts';
-import { confirmationNeeded } from '../../../sharing/nodes/plan-words.ts';
+import { unpinnedEndpoints } from '../../../sharing/network/network-certificates.ts';
+import { confirmationNeeded } from '../../../sharing/nodes/plan-text.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { foundersValidators, readNode } from '../../company/node-folder.ts';
 import { settingsInvalid } from '../../company/node-place.ts';

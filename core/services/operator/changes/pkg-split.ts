@@ -4,10 +4,10 @@
  * contracts, with the PKG as its only authority. Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
-import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
+import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contracts/contract-deployment.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
+import { adoptMembers } from '../../../adapters/chain/contracts/registry-adoption.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/readers/ethers-authorities.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -15,7 +15,7 @@ import { fromHex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { changeInvalid } from '../../../sharing/authorities/changes/document.ts';
-import { type AuthorityCard, MARKETS_MAX, type Network, type TradeMarket } from '../../../sharing/network-file.ts';
+import { type AuthorityCard, MARKETS_MAX, type Network, type TradeMarket } from '../../../sharing/network/network-file.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../company/authority-cards.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';

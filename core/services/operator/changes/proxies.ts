@@ -4,7 +4,7 @@
  * The market, the smart contract that holds the trades, has a fixed list of proxies, so each change deploys an additional market.
  */
 
-import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { deployMarket } from '../../../adapters/chain/contracts/contract-deployment.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
@@ -13,8 +13,8 @@ import { fromHex } from '../../../base/bytes.ts';
 import { storageQuorum } from '../../../base/quorums.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
-import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
+import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network/network-file.ts';
+import { proxiesOfAll } from '../../../sharing/network/network-proxies.ts';
 import { openOperatorKeys } from '../../company/operator-keys.ts';
 import { FOLLOW_MS } from '../../network/followed-network.ts';
 import { withProvider } from '../../network/home-provider.ts';

@@ -8,9 +8,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { nameEffect } from '../../../adapters/chain/call-effects.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
-import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../../adapters/chain/connection/ethers-provider.ts';
+import { nameEffect } from '../../../adapters/chain/contracts/call-effects.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
@@ -21,11 +21,17 @@ import { say } from '../../../base/sentence.ts';
 import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { fundedWeiMin } from '../../../ledger/limits.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../../../sharing/network-file.ts';
-import { firstProxies } from '../../../sharing/network-proxies.ts';
-import { signSplit } from '../../../sharing/network-succession.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
+import {
+  type Network,
+  type NetworkContent,
+  networkFileHash,
+  readNetworkFile,
+  signNetworkFile,
+} from '../../../sharing/network/network-file.ts';
+import { firstProxies } from '../../../sharing/network/network-proxies.ts';
+import { signSplit } from '../../../sharing/network/network-succession.ts';
 import { openMajority } from '../../company/majority.ts';
 import { isNode } from '../../company/node-folder.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';

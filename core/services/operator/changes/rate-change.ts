@@ -1,8 +1,8 @@
 /** Sets and removes rates. Each change is a new network file, so several authorities must approve it like any other. */
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import type { Network } from '../../../sharing/network-file.ts';
-import { changedRates, type RateChange } from '../../../sharing/rates.ts';
+import { changedRates, type RateChange } from '../../../sharing/accounting/rates.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import { noSettlement } from '../settlement.ts';
 import { changeNetworkFile } from './publishing.ts';

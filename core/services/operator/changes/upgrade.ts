@@ -8,9 +8,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
-import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { deployNextMarket } from '../../../adapters/chain/contracts/contract-deployment.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
+import { sendAndWait } from '../../../adapters/chain/transactions/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
@@ -28,7 +28,13 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
-import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import {
+  type Network,
+  type NetworkContent,
+  readNetworkFile,
+  signNetworkFile,
+  type TradeMarket,
+} from '../../../sharing/network/network-file.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI, networkCircuits } from '../../founding/deployment.ts';
 import { closing, withDocuments } from '../../hosting/open-home.ts';

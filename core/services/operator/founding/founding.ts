@@ -7,8 +7,8 @@
  */
 
 import { z } from 'zod';
-import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
+import { deployAuthorities } from '../../../adapters/chain/contracts/contract-deployment.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
@@ -21,8 +21,8 @@ import { createMclEngine } from '../../../crypto/mcl-engine.ts';
 import { proposalCode, proposalSchema, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { type FoundingProposal, planInvalid, withHash } from '../../../sharing/authorities/founding-file.ts';
-import { singleDocument } from '../../../sharing/documents.ts';
-import { type AuthorityCard, authorityCard } from '../../../sharing/network-file.ts';
+import { singleDocument } from '../../../sharing/documents/documents.ts';
+import { type AuthorityCard, authorityCard } from '../../../sharing/network/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { createAuthorityHome, storedAuthority } from '../../authority/home.ts';
 import { startKeeper } from '../../authority/keeper/keeper-client.ts';

@@ -10,7 +10,7 @@ import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../base/quorums.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network/network-file.ts';
 import { ownDestination, shareStatusOf } from '../../company/authority-cards.ts';
 import { isHandOverPending } from '../../founding/hand-over.ts';
 import { abilitiesOf, authoritiesOf, type ListedAuthority, type Service } from '../../health/abilities.ts';

@@ -4,15 +4,15 @@
  * that the operator must take to publish one.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isRefusal } from '../../../adapters/chain/chain-failure.ts';
-import { withChainErrors } from '../../../adapters/chain/contract-events.ts';
-import { askValidators, requireValidators } from '../../../adapters/chain/epoch-reader.ts';
-import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
-import type { NodeLink } from '../../../adapters/chain/node-link.ts';
+import { isRefusal } from '../../../adapters/chain/connection/chain-failure.ts';
+import type { ChainProvider } from '../../../adapters/chain/connection/ethers-provider.ts';
+import type { NodeLink } from '../../../adapters/chain/connection/node-link.ts';
+import { withChainErrors } from '../../../adapters/chain/contracts/contract-events.ts';
+import { askValidators, requireValidators } from '../../../adapters/chain/validators/epoch-reader.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import type { CheckpointView } from '../../../operations/operator-views.ts';
-import type { AuthorityCard, Checkpoint, Network } from '../../../sharing/network-file.ts';
+import type { AuthorityCard, Checkpoint, Network } from '../../../sharing/network/network-file.ts';
 import { infoAt } from '../../company/authority-cards.ts';
 import { genesisIn } from './inspection.ts';
 

@@ -2,8 +2,8 @@
 
 import { responseTimeout, setResponseTimeout } from '../../../adapters/system/timeout.ts';
 import { secondsMax } from '../../../operations/shapes.ts';
-import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
-import { everyProxy, firstProxies } from '../../../sharing/network-proxies.ts';
+import type { Network, NetworkProxy } from '../../../sharing/network/network-file.ts';
+import { everyProxy, firstProxies } from '../../../sharing/network/network-proxies.ts';
 import { isNode, readNode } from '../../company/node-folder.ts';
 import type { Link } from '../../hosting/link.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';

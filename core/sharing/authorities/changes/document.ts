@@ -13,7 +13,8 @@ import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
-import { hexOfLength, hexUpTo } from '../../enrolment.ts';
+import { signDigest } from '../../chain/signatures.ts';
+import { hexOfLength, hexUpTo } from '../../membership/enrolment.ts';
 import {
   type AuthorityCard,
   authorityCard,
@@ -23,9 +24,8 @@ import {
   networkNode,
   readNetworkFile,
   type TradeMarket,
-} from '../../network-file.ts';
-import { signDigest } from '../../signatures.ts';
-import { inGroups } from '../../signer-code.ts';
+} from '../../network/network-file.ts';
+import { inGroups } from '../../network/signer-code.ts';
 import { signerOf } from '../calls.ts';
 
 const networkFactsSchema = z.object({

@@ -8,7 +8,7 @@ import { assert } from '../../../base/assert.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { majorityOf } from '../../../base/quorums.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
-import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../../network-file.ts';
+import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../../network/network-file.ts';
 import { type Attempt, changeInvalid, proposalCode, termsOf } from './document.ts';
 
 type Cards = readonly AuthorityCard[];

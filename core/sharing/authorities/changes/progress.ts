@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { errorCodeShape } from '../../../base/error-code-shape.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
-import { hexOfLength, hexUpTo } from '../../enrolment.ts';
+import { hexOfLength, hexUpTo } from '../../membership/enrolment.ts';
 import { callSchema } from '../calls.ts';
 import { proposalSchema } from './document.ts';
 

@@ -34,7 +34,7 @@ import {
   type SealingKey,
   sealedCommitment,
 } from '../../../crypto/sealed-shares.ts';
-import { networkFileHash } from '../../network-file.ts';
+import { networkFileHash } from '../../network/network-file.ts';
 import { type AuthoritiesCall, type CallDomain, callDigest, signerOf } from '../calls.ts';
 import type { AuthoritiesState } from '../reader.ts';
 import {

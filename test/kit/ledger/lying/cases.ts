@@ -1,6 +1,6 @@
 /** The table of lies about the story. Most would release a key, delete data or repeat a payment if they were believed. */
 import { toBeHex, toQuantity } from 'ethers';
-import { abiOf } from '../../../../core/adapters/chain/contract-artifacts.ts';
+import { abiOf } from '../../../../core/adapters/chain/contracts/contract-artifacts.ts';
 import { fromHex, type Hex } from '../../../../core/base/bytes.ts';
 import type { BlockCertificate, BlockHeader } from '../../../../core/ledger/block.ts';
 import { RpcError, rpcErrorCodes } from '../../../../core/ledger/json-rpc.ts';

@@ -2,14 +2,14 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { forgetFailover } from '../../../../core/adapters/chain/failovers.ts';
+import { forgetFailover } from '../../../../core/adapters/chain/connection/failovers.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import { startService } from '../../../../core/services/launch/service-home.ts';
-import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
-import { createMemberHome, unlockMemberHome } from '../../../../core/services/member/home/participant-home.ts';
+import { createMemberHome, unlockMemberHome } from '../../../../core/services/member/home/home-opening.ts';
+import type { OpenHome } from '../../../../core/services/member/home/open-home.ts';
 import { type NetworkOperator, openNetworkOperator } from '../../../../core/services/operator/operator.ts';
 import { start as startValidator, type ValidatorConfig } from '../../../../core/services/validator/validator.ts';
-import type { Network } from '../../../../core/sharing/network-file.ts';
+import type { Network } from '../../../../core/sharing/network/network-file.ts';
 import { cheapCost } from '../../runner/cheap-passphrase.ts';
 import { shiftDate } from '../../runner/shifted-clock.ts';
 import { createCertifiedNetwork } from '../certified-network.ts';

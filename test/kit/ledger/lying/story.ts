@@ -4,21 +4,21 @@
  */
 import { join } from 'node:path';
 import { toQuantity, Wallet } from 'ethers';
-import { abiOf } from '../../../../core/adapters/chain/contract-artifacts.ts';
+import { abiOf } from '../../../../core/adapters/chain/contracts/contract-artifacts.ts';
 import { poll } from '../../../../core/adapters/system/polling.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import { type Hex, toHex } from '../../../../core/base/bytes.ts';
-import type { Requirement } from '../../../../core/proofs/conditions/words.ts';
+import type { Requirement } from '../../../../core/proofs/conditions/requirement.ts';
 import { advanceBuying } from '../../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../../core/services/member/buying/requests/publish-request.ts';
 import { requireDataset } from '../../../../core/services/member/data/datasets/datasets.ts';
 import { importTable } from '../../../../core/services/member/data/datasets/tables.ts';
-import type { OpenHome } from '../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../core/services/member/home/open-home.ts';
 import { advanceSale, draftSale } from '../../../../core/services/member/selling/offers/offers.ts';
-import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
-import { datasetMachine } from '../../../../core/sharing/dataset-workflow.ts';
+import { entityRoles } from '../../../../core/sharing/chain/chain-reader.ts';
+import { datasetMachine } from '../../../../core/sharing/datasets/dataset-workflow.ts';
 import { describedHash } from '../../../../core/sharing/trade/messages.ts';
-import { advance } from '../../../../core/sharing/workflow.ts';
+import { advance } from '../../../../core/sharing/workflows/workflow.ts';
 import { writeReadings } from '../../networks/trade-network.ts';
 import { replaceValidator } from '../certified-proposer.ts';
 import type { Ask } from '../lying-node.ts';

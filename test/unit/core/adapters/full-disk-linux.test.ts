@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writing } from '../../../../core/adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../core/sharing/chain/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym } from '../../../kit/services/services-scene.ts';
 
 test('a write reports a full disk', async () => {

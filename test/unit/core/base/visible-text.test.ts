@@ -4,7 +4,7 @@ import { visibleText } from '../../../../core/base/visible-text.ts';
 import { personView } from '../../../../core/operations/history.ts';
 import { offerView } from '../../../../core/operations/offers.ts';
 import { seconds } from '../../../../core/operations/shapes.ts';
-import { secondsView } from '../../../../core/services/member/work/member.ts';
+import { secondsView } from '../../../../core/services/member/work/member-context.ts';
 import { contract } from '../../../../electron/ipc-contract.ts';
 
 describe('text', () => {

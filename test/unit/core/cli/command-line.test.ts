@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { ownSubcommands } from '../../../../core/cli/command-names.ts';
+import { ownSubcommands } from '../../../../core/cli/help/command-names.ts';
 import { vouchsafe } from '../../../kit/commands/command-line.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
 import { projectRoot, readProjectFile } from '../../../tidy/project.ts';

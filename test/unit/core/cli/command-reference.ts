@@ -1,10 +1,10 @@
 /** Generates docs/commands.md from the definitions of the commands and their declared JSON fields. */
 import { type Command, Help } from 'commander';
 import { z } from 'zod';
-import { fullName, ownSubcommands } from '../../../../core/cli/command-names.ts';
-import { commandGroups } from '../../../../core/cli/help.ts';
-import { type CommandName, jsonFields } from '../../../../core/cli/json-fields.ts';
-import { fieldsOf, jsonSentences, unwrapped } from '../../../../core/cli/json-help.ts';
+import { fullName, ownSubcommands } from '../../../../core/cli/help/command-names.ts';
+import { commandGroups } from '../../../../core/cli/help/help.ts';
+import { type CommandName, jsonFields } from '../../../../core/cli/json/json-fields.ts';
+import { fieldsOf, jsonSentences, unwrapped } from '../../../../core/cli/json/json-help.ts';
 
 /** Returns the commands that do something, by their full names. A mere group of commands has no `--json`. */
 export function runnableCommands(parent: Command): { name: string; command: Command }[] {

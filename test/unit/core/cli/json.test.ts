@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { jsonFields } from '../../../../core/cli/json-fields.ts';
+import { jsonFields } from '../../../../core/cli/json/json-fields.ts';
 import { vouchsafe, vouchsafeProcess } from '../../../kit/commands/command-line.ts';
 import { requireDeclaredFields } from '../../../kit/commands/json-fields.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
@@ -12,7 +12,7 @@ import { runnableCommands } from './command-reference.ts';
 test('every command accepts --json, and declares what it prints', () => {
   const commands = runnableCommands(commandLine());
   expect(commands.filter(({ command }) => !command.helpInformation().includes('--json'))).toEqual([]);
-  expect(Object.keys(jsonFields).toSorted(), 'core/cli/json-fields.ts').toEqual(commands.map(({ name }) => name).toSorted());
+  expect(Object.keys(jsonFields).toSorted(), 'core/cli/json/json-fields.ts').toEqual(commands.map(({ name }) => name).toSorted());
 });
 
 const copy = { datasetId: `0x${'ab'.repeat(32)}`, name: 'a', rows: 1, columns: [{ title: 'a', kind: 'text', unit: '' }] };

@@ -7,8 +7,8 @@ import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { fullName } from '../../../../core/cli/command-names.ts';
-import { fieldsOf, unwrapped } from '../../../../core/cli/json-help.ts';
+import { fullName } from '../../../../core/cli/help/command-names.ts';
+import { fieldsOf, unwrapped } from '../../../../core/cli/json/json-help.ts';
 import { schemaOf } from '../../../kit/commands/json-fields.ts';
 import { spellings } from './command-reference.ts';
 

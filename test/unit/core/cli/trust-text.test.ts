@@ -2,8 +2,8 @@
 import { expect, test, vi } from 'vitest';
 import { checkClause, printBeforeFirstTrade, trustLines } from '../../../../core/cli/trades/trust-text.ts';
 import { trustIn } from '../../../../core/services/member/history/trades/handlers.ts';
-import type { Call } from '../../../../core/services/member/work/member.ts';
-import type { Network } from '../../../../core/sharing/network-file.ts';
+import type { Call } from '../../../../core/services/member/work/member-context.ts';
+import type { Network } from '../../../../core/sharing/network/network-file.ts';
 import { MemoryDocuments } from '../../../kit/services/services-scene.ts';
 
 function networkOf(names: string, ceremony?: object): Network {

@@ -1,7 +1,7 @@
 /** Tests the pure verifier on a real chain of ten blocks. Block 5 ends epoch 0, and block 10 has three transactions. */
 import { RLP } from '@ethereumjs/rlp';
 import { describe, expect, test } from 'vitest';
-import { loadVerifier } from '../../../../core/adapters/chain/load-verifier.ts';
+import { loadVerifier } from '../../../../core/adapters/chain/validators/load-verifier.ts';
 import { concatBytes, fromHex, toHex } from '../../../../core/base/bytes.ts';
 import { type Block, type BlockHeader, blockHash, encodeBlock, encodeHeader } from '../../../../core/ledger/block.ts';
 import { type CertifiedBytes, VerificationError } from '../../../../core/ledger/chain-verifier.ts';

@@ -5,8 +5,8 @@
 
 import { getCreateAddress, Interface } from 'ethers';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { orderEffect } from '../../../../core/adapters/chain/call-effects.ts';
-import { loadContractArtifact } from '../../../../core/adapters/chain/contract-artifacts.ts';
+import { orderEffect } from '../../../../core/adapters/chain/contracts/call-effects.ts';
+import { loadContractArtifact } from '../../../../core/adapters/chain/contracts/contract-artifacts.ts';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
 import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';

@@ -13,7 +13,7 @@ import { describedHash } from '../../../../core/sharing/trade/messages.ts';
 import type { SaleProxy } from '../../../../core/sharing/trade/ports.ts';
 import { type BoughtPorts, type BoughtWork, boughtMachine } from '../../../../core/sharing/trade/purchase-workflow.ts';
 import { receiverOf, type TradeTools } from '../../../../core/sharing/trade/tools.ts';
-import { advance } from '../../../../core/sharing/workflow.ts';
+import { advance } from '../../../../core/sharing/workflows/workflow.ts';
 import { generateIdentityKey } from '../../../kit/released/first-identity-key.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../kit/services/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../kit/services/services-scene.ts';

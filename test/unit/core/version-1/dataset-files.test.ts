@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { settleFolders } from '../../../../core/adapters/datasets/home-folders.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { unlockMemberHome } from '../../../../core/services/member/home/participant-home.ts';
+import { unlockMemberHome } from '../../../../core/services/member/home/home-opening.ts';
 
 const datasetId = (digit: string): Hex => `0x00${digit.repeat(62)}`;
 const lock = { passphrase: 'a passphrase for tests' };

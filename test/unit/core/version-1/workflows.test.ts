@@ -17,14 +17,14 @@ import {
   encodeProxyShare,
 } from '../../../../core/crypto/scheme-encodings.ts';
 import { grantHash, grantPreimage, headerHash, headerPreimage } from '../../../../core/crypto/scheme-hashes.ts';
-import type { ContractCall, TransactionSender } from '../../../../core/sharing/chain.ts';
-import type { ChainDataRecord, OfferState } from '../../../../core/sharing/chain-reader.ts';
-import type { ReadyDataset } from '../../../../core/sharing/dataset-record.ts';
-import { type DatasetFiles, datasetMachine } from '../../../../core/sharing/dataset-workflow.ts';
-import type { Network } from '../../../../core/sharing/network-file.ts';
-import { Outbox } from '../../../../core/sharing/outbox.ts';
-import type { ProxyPort } from '../../../../core/sharing/service-ports.ts';
-import { advance } from '../../../../core/sharing/workflow.ts';
+import type { ContractCall, TransactionSender } from '../../../../core/sharing/chain/chain.ts';
+import type { ChainDataRecord, OfferState } from '../../../../core/sharing/chain/chain-reader.ts';
+import type { ReadyDataset } from '../../../../core/sharing/datasets/dataset-record.ts';
+import { type DatasetFiles, datasetMachine } from '../../../../core/sharing/datasets/dataset-workflow.ts';
+import type { ProxyPort } from '../../../../core/sharing/messages/service-ports.ts';
+import type { Network } from '../../../../core/sharing/network/network-file.ts';
+import { Outbox } from '../../../../core/sharing/workflows/outbox.ts';
+import { advance } from '../../../../core/sharing/workflows/workflow.ts';
 import type { MarketReader, PostedDelivery } from '../../../../core/version-1/market.ts';
 import { type OfferWork, offerMachine } from '../../../../core/version-1/offer-workflow.ts';
 import { type PurchaseWork, purchaseDocument, purchaseMachine } from '../../../../core/version-1/purchase-workflow.ts';

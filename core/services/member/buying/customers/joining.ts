@@ -17,7 +17,7 @@ import { readListing } from '../../market/catalogue/read-listings.ts';
 import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
 import { invitationRecords } from '../../market/shares/accepted-invitations.ts';
 import { savePartnerName } from '../../membership/names/private-names.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Fleets } from '../fleets/fleets.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';

@@ -4,10 +4,10 @@
  * A slot outlives a single feed, so a new feed can continue a machine under the same name (docs/spec/invited-fleets.md).
  */
 import { z } from 'zod';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { customerLetterSchema, makerLetterSchema } from '../../../../sharing/fleets/letters.ts';
 import { refusalCauses } from '../../../../sharing/fleets/limits.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { sentSchema } from '../../market/fleet-letters.ts';
 
 const machineSlotSchema = z.strictObject({

@@ -12,7 +12,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { readTemplate, type Template, templateOf, templateText } from '../../../../sharing/listings/template.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../subscriptions/destination.ts';

@@ -10,7 +10,7 @@ import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import { ATTENTION_MS } from '../subscriptions/template-checks.ts';

@@ -14,7 +14,7 @@ import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { targetOf } from '../subscriptions/destination.ts';

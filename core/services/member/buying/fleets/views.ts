@@ -13,7 +13,7 @@ import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
 import { conversionsOf } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';

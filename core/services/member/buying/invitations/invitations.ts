@@ -28,7 +28,7 @@ import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
 
 type Acceptance = RequestOf<'invitation.accept'>;

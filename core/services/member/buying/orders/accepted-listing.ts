@@ -20,7 +20,7 @@ import type { TradingHome } from '../../home/ports.ts';
 import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 
 type Accepted = z.infer<typeof acceptedListing>;
 

@@ -4,17 +4,17 @@
  * Each purchase runs as a job of the agenda, the member's queue of background jobs.
  */
 
-import { finalNonce } from '../../../../adapters/chain/final-nonce.ts';
+import { finalNonce } from '../../../../adapters/chain/transactions/final-nonce.ts';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
-import type { Guard } from '../../../../sharing/outbox.ts';
 import type { SealedFor } from '../../../../sharing/seal/purpose.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
+import type { Guard } from '../../../../sharing/workflows/outbox.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';

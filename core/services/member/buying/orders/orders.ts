@@ -16,7 +16,7 @@ import { buildOrderRequirement, orderIn } from '../../../../sharing/listings/ord
 import { type KnownListing, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
 import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { loadPurchase, unarchivedPurchases } from '../purchases/purchases.ts';
 import { saveRequestDraft } from '../requests/publish-request.ts';

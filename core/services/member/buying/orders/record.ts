@@ -4,10 +4,10 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { listingSchema } from '../../../../sharing/listings/listing.ts';
-import { MARKETS_MAX } from '../../../../sharing/network-file.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
+import { MARKETS_MAX } from '../../../../sharing/network/network-file.ts';
 
 /** The fields of a stored order or subscription that hold its version of the listing. */
 export const acceptedShape = {

@@ -9,7 +9,7 @@ import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
 import { derived } from '../../../../sharing/listings/listing.ts';
 import { buildOrderRequirement } from '../../../../sharing/listings/order.ts';
-import type { Network } from '../../../../sharing/network-file.ts';
+import type { Network } from '../../../../sharing/network/network-file.ts';
 import { draftRequest, requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';

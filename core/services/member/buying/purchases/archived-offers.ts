@@ -5,7 +5,7 @@
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Archive } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 
 const unpaidStates = (['open', 'sold', ...marketOutcomes] as const).filter((state) => state !== 'paid');

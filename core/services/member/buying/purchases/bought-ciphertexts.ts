@@ -4,8 +4,8 @@
  */
 import { rm } from 'node:fs/promises';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { hasDocument } from '../../../../sharing/documents.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents/documents.ts';
 import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

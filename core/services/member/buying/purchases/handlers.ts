@@ -8,7 +8,7 @@ import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { requireOfferView } from '../../history/trades/offer-views.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { noteOfferRead } from './offers-read.ts';
 import { demandName } from './owner-names.ts';

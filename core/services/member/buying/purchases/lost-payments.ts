@@ -3,10 +3,10 @@
  * have the data. The home keeps one record for each such purchase, and calls the purchase *kept* until it is paid again.
  */
 import { z } from 'zod';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { deliverySchema } from '../../../../sharing/listings/delivery.ts';
 import { FREE_WEI } from '../../../../sharing/listings/feed-books.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 export const deliveredPeriod = deliverySchema.pick({ listing: true, period: true, from: true, to: true });

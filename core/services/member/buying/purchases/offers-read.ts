@@ -5,8 +5,8 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { offerChanged } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

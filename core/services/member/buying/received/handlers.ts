@@ -17,7 +17,7 @@ import { termsView } from '../../data/terms-of-use.ts';
 import { listedTrades } from '../../history/trades/offer-list.ts';
 import { isReceived, listedView } from '../../history/trades/offer-views.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { watchFor } from '../../work/progress.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';

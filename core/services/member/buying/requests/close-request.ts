@@ -1,7 +1,7 @@
 /** Closes a buyer's request before its deadline. Its open offers end as unsold, and sales in progress continue. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { isPast } from '../../../../sharing/terms.ts';
+import { isPast } from '../../../../sharing/trade/deadline.ts';
 import type { RequestWork } from '../../../../sharing/trade/request-workflow.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';

@@ -15,7 +15,7 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import { exportPurchases } from '../../history/trades/request-export.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { timeNow } from '../../market/requests/views.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { closeRequest } from './close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
 import { requireOwnRequest, saveRequestDraft } from './publish-request.ts';

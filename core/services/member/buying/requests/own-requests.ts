@@ -8,14 +8,14 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import { type RequirementView, requestTexts } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
-import { isPast } from '../../../../sharing/terms.ts';
+import { isPast } from '../../../../sharing/trade/deadline.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
 import { orStoredIndex } from '../../home/stored-index.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { offerCount, publishedRequestView, timeNow } from '../../market/requests/views.ts';
-import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;

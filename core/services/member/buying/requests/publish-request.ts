@@ -9,11 +9,11 @@ import { say } from '../../../../base/sentence.ts';
 import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../../proofs/conditions/identifiers.ts';
+import type { Requirement } from '../../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
-import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { namesUnsupported } from '../../../../sharing/confirmed-name.ts';
-import type { Guard } from '../../../../sharing/outbox.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
+import { namesUnsupported } from '../../../../sharing/membership/confirmed-name.ts';
 import { unknownHere } from '../../../../sharing/trade/purchase-workflow.ts';
 import {
   draftRequest,
@@ -24,10 +24,10 @@ import {
   requirementOf,
   type StoredTerms,
 } from '../../../../sharing/trade/request-workflow.ts';
-import type { Watch } from '../../../../sharing/watch.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
-import { advance } from '../../../../sharing/workflow.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { Guard } from '../../../../sharing/workflows/outbox.ts';
+import type { Watch } from '../../../../sharing/workflows/watch.ts';
+import { advance } from '../../../../sharing/workflows/workflow.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { guarded, provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';

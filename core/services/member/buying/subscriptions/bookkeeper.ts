@@ -8,7 +8,7 @@ import type { IndexTables } from '../../../../adapters/chain/index/index-tables.
 import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
-import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
+import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../../sharing/chain/chain-index.ts';
 import { provedIn } from '../../../../sharing/listings/as-listed.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from '../../../../sharing/listings/feed-books.ts';

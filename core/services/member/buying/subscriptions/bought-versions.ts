@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';

@@ -8,7 +8,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { isStoppedOnChain, limitsOf } from '../../../../sharing/listings/buyer-rules.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';

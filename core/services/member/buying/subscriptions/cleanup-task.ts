@@ -9,7 +9,7 @@ import { isAppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { archiveFinished } from './archiving.ts';
 import { dropExpired } from './retention.ts';
 import type { Subscription } from './subscription.ts';

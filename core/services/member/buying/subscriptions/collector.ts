@@ -17,11 +17,11 @@ import { coveredRange, paymentsCovered, refusalOfPaid, type SubscriptionSnapshot
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { transientErrors } from '../../../../sharing/messages/service-ports.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
-import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { type MemberContext, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';

@@ -11,7 +11,7 @@ import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Collector } from './collector.ts';
 import type { Contents } from './contents.ts';

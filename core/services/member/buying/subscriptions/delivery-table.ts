@@ -9,7 +9,7 @@ import { assert } from '../../../../base/assert.ts';
 import { toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
-import type { TransferOptions } from '../../../../sharing/service-ports.ts';
+import type { TransferOptions } from '../../../../sharing/messages/service-ports.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { describeKept } from '../purchases/kept-deliveries.ts';

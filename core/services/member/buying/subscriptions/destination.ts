@@ -18,7 +18,7 @@ import {
   requireLocalPath,
 } from '../../../../operations/destination.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { FleetRequirements } from './fleet-rules.ts';

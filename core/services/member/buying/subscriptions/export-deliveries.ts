@@ -13,7 +13,7 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readWithAge } from '../../home/stored-index.ts';
-import { type MemberContext, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';

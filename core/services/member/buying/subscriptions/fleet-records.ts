@@ -9,9 +9,9 @@ import { z } from 'zod';
 import { folded, requiredColumns } from '../../../../adapters/export/growing/shapes.ts';
 import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
 import { storedDestination } from '../../../../operations/destination.ts';
-import { type Documents, documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { type Documents, documentFamily } from '../../../../sharing/documents/documents.ts';
 import { hasOptionalColumns, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { Destination, FleetMembership } from './destination.ts';
 
 const machineSchema = z.strictObject({

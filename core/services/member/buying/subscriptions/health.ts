@@ -12,7 +12,7 @@ import { confirmationFor } from '../../market/shares/accepted-invitations.ts';
 import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../../work/health/rules.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 

@@ -12,7 +12,7 @@ import { latestLimits, requestOfNewestVersion, requestTimes } from '../../../../
 import { type FeedBooks, type FeedRequest, FREE_WEI, type Limits } from '../../../../sharing/listings/feed-books.ts';
 import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../membership/delegates/records.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';

@@ -8,7 +8,7 @@ import { say } from '../../../../base/sentence.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { ownAddresses, predecessorsIn } from '../../membership/delegates/records.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { type SubscriptionRecord, subscribedIn } from './record.ts';

@@ -12,7 +12,7 @@ import { DAY_MS } from '../../../../base/durations.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { isFinished } from '../purchases/bought-ciphertexts.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { removeData } from '../received/deletion.ts';

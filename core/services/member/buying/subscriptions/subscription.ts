@@ -10,7 +10,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { english, type LocalizedText, type Sentence, say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
-import type { ChainChanges, IndexedEvent } from '../../../../sharing/chain-index.ts';
+import type { ChainChanges, IndexedEvent } from '../../../../sharing/chain/chain-index.ts';
 import {
   acceptedElsewhere,
   isStoppedOnChain,
@@ -28,13 +28,13 @@ import { limitsField } from '../../../../sharing/listings/limits.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { buildOrderRequirement } from '../../../../sharing/listings/order.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
-import { transientErrors } from '../../../../sharing/service-ports.ts';
+import { transientErrors } from '../../../../sharing/messages/service-ports.ts';
 import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../orders/automatic-purchase.ts';

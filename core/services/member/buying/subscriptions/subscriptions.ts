@@ -14,7 +14,7 @@ import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';

@@ -9,7 +9,7 @@ import { type AppError, isAppError, isCancelled } from '../../../../base/app-err
 import { english, type LocalizedText, say } from '../../../../base/sentence.ts';
 import { isCsvPath } from '../../../../operations/destination.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { withTableLock } from './delivery-table.ts';
 import type { SubscriptionRecord } from './record.ts';
 

@@ -13,7 +13,7 @@ import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import type { Template } from '../../../../sharing/listings/template.ts';
 import { describeMiss, type Miss, resultOf } from '../../../../sharing/listings/template-check.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Delivered } from './delivery-table.ts';
 import { absentIn, isChecked } from './fleet-rules.ts';

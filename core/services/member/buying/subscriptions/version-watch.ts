@@ -6,7 +6,7 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { readVersionNumbers } from '../../market/catalogue/read-version-numbers.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { isActiveSubscription } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 

@@ -17,7 +17,7 @@ import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from './findings.ts';
 import type { Snapshot } from './snapshot.ts';

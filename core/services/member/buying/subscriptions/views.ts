@@ -28,7 +28,7 @@ import { licenceOf, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { rulesAndHours } from '../../market/catalogue/read-listings.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { failedCheckMessage } from '../orders/order.ts';
 import { findingsOf } from './findings.ts';

@@ -3,7 +3,7 @@
  * It gets each dataset's decryption key from the key service (PKG), decrypts the data, and rebuilds the dataset's document in the home.
  * That document is saved only after the data has been checked against its record on the chain.
  */
-import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../../adapters/chain/readers/chain-history.ts';
 import { holdsTable } from '../../../../adapters/datasets/table-folder.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
@@ -17,18 +17,18 @@ import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import { decodeHeader, encodeIdentityKey } from '../../../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../../../crypto/scheme-hashes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
-import type { ChainDataRecord } from '../../../../sharing/chain-reader.ts';
-import { type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
-import { datasetIdentity } from '../../../../sharing/dataset-workflow.ts';
+import type { ChainDataRecord } from '../../../../sharing/chain/chain-reader.ts';
+import { type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/datasets/dataset-record.ts';
+import { datasetIdentity } from '../../../../sharing/datasets/dataset-workflow.ts';
+import { type Keyed, notRestorable, type Restored } from '../../../../sharing/documents/restored.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
-import { everyProxy } from '../../../../sharing/network-proxies.ts';
-import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { everyProxy } from '../../../../sharing/network/network-proxies.ts';
 import { innerKeyOf } from '../../../../sharing/seal/keys.ts';
 import { type CheckedSeal, type SealedFor, sealPurposeSchema } from '../../../../sharing/seal/purpose.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { loadDeletion, newDeletion, saveDeletion } from './deletion-records.ts';
 import { deletionFinder } from './node-deletion.ts';
 

@@ -7,9 +7,9 @@
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { hasDocument, removeRecord } from '../../../../sharing/documents.ts';
-import { lineageDocument } from '../../../../sharing/lineage.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { lineageDocument } from '../../../../sharing/datasets/lineage.ts';
+import { hasDocument, removeRecord } from '../../../../sharing/documents/documents.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { otherDatasetDocuments } from '../../home/period-names.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';

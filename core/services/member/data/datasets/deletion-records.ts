@@ -10,8 +10,8 @@ import { say } from '../../../../base/sentence.ts';
 import { type DeletionView, nodeDeletionView } from '../../../../operations/deletions.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 
 const deletionSchema = z.strictObject({
   version: z.literal(1),

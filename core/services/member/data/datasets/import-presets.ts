@@ -5,7 +5,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { importOptionsSchema } from '../../../../dataset/import/options.ts';
 import { type Preset, withAcceptedCodes } from '../../../../dataset/import/preset.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
 
 const presetName = z.string().min(1).max(200);
 

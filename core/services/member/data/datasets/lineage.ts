@@ -1,14 +1,14 @@
 /**
  * Reads and writes the *lineage* of an owner's datasets: the files, columns and time range from which each dataset comes
- * (core/sharing/lineage.ts). Lineages show which datasets hold the same readings, which matters for exclusive sales.
+ * (core/sharing/datasets/lineage.ts). Lineages show which datasets hold the same readings, which matters for exclusive sales.
  * They also link each part (a dataset cut from another one) to its source.
  */
 
 import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { type Lineage, lineageDocument, underSources } from '../../../../sharing/lineage.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { type Lineage, lineageDocument, underSources } from '../../../../sharing/datasets/lineage.ts';
 import { memoized } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasets, READS_AT_ONCE } from './datasets.ts';

@@ -7,12 +7,12 @@ import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import type { NodeDeletionView } from '../../../../operations/deletions.ts';
-import { everyProxy } from '../../../../sharing/network-proxies.ts';
-import { resultsOf } from '../../../../sharing/service-ports.ts';
+import { resultsOf } from '../../../../sharing/messages/service-ports.ts';
+import { everyProxy } from '../../../../sharing/network/network-proxies.ts';
 import { type DeletionOrder, deletionMark } from '../../../../sharing/trade/deletion.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { proxyClients } from '../../../network/proxy-clients.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { Deletion } from './deletion-records.ts';
 
 type Client = ReturnType<typeof proxyClients>[number];

@@ -9,9 +9,9 @@ import { misreadUnitsIn } from '../../../../adapters/datasets/unit-check.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { StoredDataset } from '../../../../operations/datasets.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
-import { lineageDocument, underSources } from '../../../../sharing/lineage.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import { lineageDocument, underSources } from '../../../../sharing/datasets/lineage.ts';
+import type { Documents } from '../../../../sharing/documents/documents.ts';
 import { importPresets, removePreset } from './import-presets.ts';
 
 export function storedHandlers(folders: HomeFolders, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {

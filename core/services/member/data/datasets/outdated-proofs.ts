@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import { keysId } from '../../../../sharing/ceremony.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
+import { keysId } from '../../../../sharing/network/ceremony.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { datasets } from './datasets.ts';
 
 const seenDocument = singleDocument('keys-seen', z.object({ version: z.literal(1), keys: z.string() }));

@@ -6,8 +6,8 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
-import type { MemberContext } from '../../work/member.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { requireDataset } from './datasets.ts';
 import { partsOf } from './lineage.ts';
 

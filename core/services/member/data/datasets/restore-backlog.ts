@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
-import { type Documents, hasDocument, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, hasDocument, singleDocument } from '../../../../sharing/documents/documents.ts';
 
 const backlogSchema = z.strictObject({ version: z.literal(1), lastBlock: z.int().min(0), percent: z.int().min(0).max(100) });
 export const backlogDocument = singleDocument('restore-backlog', backlogSchema);

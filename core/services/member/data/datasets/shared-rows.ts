@@ -6,10 +6,10 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import type { Lineage } from '../../../../sharing/datasets/lineage.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview } from './datasets.ts';
 import { lineages } from './lineage.ts';

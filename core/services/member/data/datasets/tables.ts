@@ -19,15 +19,20 @@ import type { ColumnCommitment } from '../../../../dataset/table/commitment.ts';
 import { type ReadingsProofs, readingsProofs } from '../../../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ProvedStatement } from '../../../../proofs/proof.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
-import { datasetMachine } from '../../../../sharing/dataset-workflow.ts';
-import { documentFamily, hasDocument } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import type { Lineage } from '../../../../sharing/lineage.ts';
+import {
+  DATASET_NAME_LENGTH_MAX,
+  type DatasetWork,
+  datasetDocument,
+  type ReadyDataset,
+} from '../../../../sharing/datasets/dataset-record.ts';
+import { datasetMachine } from '../../../../sharing/datasets/dataset-workflow.ts';
+import type { Lineage } from '../../../../sharing/datasets/lineage.ts';
+import { documentFamily, hasDocument } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { TradeTools } from '../../../../sharing/trade/tools.ts';
-import { supervision, transferOf, type Watch } from '../../../../sharing/watch.ts';
-import { advance } from '../../../../sharing/workflow.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import { supervision, transferOf, type Watch } from '../../../../sharing/workflows/watch.ts';
+import { advance } from '../../../../sharing/workflows/workflow.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { requireDataset, requireUnsealed } from './datasets.ts';

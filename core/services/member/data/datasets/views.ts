@@ -8,10 +8,10 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { zoneOf } from '../../../../dataset/table/exported.ts';
 import { describeMisreadUnit } from '../../../../dataset/units/misread.ts';
 import type { DatasetView } from '../../../../operations/datasets.ts';
-import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tableColumnView } from '../../../data/column-view.ts';
-import { blockingErrorOf, isQueued, type MemberContext } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext } from '../../work/member-context.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 

@@ -9,7 +9,7 @@ import { describeServerCertificate } from '../../../../adapters/sources/machine-
 import type { KeyPair } from '../../../../adapters/sources/source-kind.ts';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
 import { keyPair } from './stored-sources.ts';
 
 const certificateDocument = singleDocument('source-certificate', keyPair);

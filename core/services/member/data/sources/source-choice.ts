@@ -12,7 +12,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import { sourceDefaults } from '../../../../base/defaults.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import type { Documents } from '../../../../sharing/documents/documents.ts';
 import { importPresets, requirePreset } from '../datasets/import-presets.ts';
 import { type Connections, isSameClient, type Machine, machineOf, newAddress } from './connections.ts';
 import { accessAt } from './machine-access.ts';

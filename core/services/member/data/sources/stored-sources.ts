@@ -13,7 +13,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { rule } from '../../../../operations/machines.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
 
 export const keyPair = z.strictObject({ certificate: z.string(), key: z.string() });
 

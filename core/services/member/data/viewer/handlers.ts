@@ -31,7 +31,7 @@ import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
 import { feedPeriod, feedPeriods, feedViewer } from '../../selling/feeds/viewer.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type MemberContext, progressOf } from '../../work/member.ts';
+import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';

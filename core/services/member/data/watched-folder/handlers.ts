@@ -10,7 +10,7 @@ import type { WatchedFolderView } from '../../../../operations/datasets.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
 import { exposureWarning } from '../../selling/shares/exposure.ts';
-import type { Handlers, MemberContext, MemberEvents } from '../../work/member.ts';
+import type { Handlers, MemberContext, MemberEvents } from '../../work/member-context.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 

@@ -5,8 +5,8 @@
 
 import { unlessMissing } from '../../../../adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
-import { outboxDocument } from '../../../../sharing/outbox.ts';
-import type { MemberContext } from '../../work/member.ts';
+import { outboxDocument } from '../../../../sharing/workflows/outbox.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 
 type OutboxStep = ResponseOf<'outbox.list'>[number];
 

@@ -15,14 +15,14 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { VerificationError } from '../../../../ledger/chain-verifier.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { EVIDENCE_FORMAT, type Evidence } from '../../../../sharing/evidence/document.ts';
 import { evidenceFiles } from '../../../../sharing/evidence/files.ts';
 import { dataNotInHome, evidenceNotAvailable } from '../../../../sharing/evidence/refusals.ts';
 import { isFinalOutcome } from '../../../../sharing/evidence/trade.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 

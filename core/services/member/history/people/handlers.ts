@@ -14,7 +14,7 @@ import { ownAddresses } from '../../membership/delegates/records.ts';
 import { roleNames } from '../../membership/identity/roles.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { partnerNames, privateNames, savePartnerName, saveTypedName, unconfirmedNames } from '../../membership/names/private-names.ts';
-import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { usesCoins } from './uses-coins.ts';
 
 /** An address, the role in which it appeared, and the number of trades in that role. */

@@ -6,7 +6,7 @@
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { storedListings } from '../../home/listing-records.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';

@@ -4,20 +4,20 @@
  * proof and the storage nodes' promises to deliver. view.ts turns these facts into text, and check.ts verifies them.
  */
 
-import { decodeCall } from '../../../../adapters/chain/contract-calls.ts';
-import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
+import { decodeCall } from '../../../../adapters/chain/contracts/contract-calls.ts';
+import { withChainErrors } from '../../../../adapters/chain/contracts/contract-events.ts';
+import { decodeOfferCall } from '../../../../adapters/chain/contracts/trade-calls.ts';
 import type { StoredEvent } from '../../../../adapters/chain/index/final-events.ts';
-import { decodeOfferCall } from '../../../../adapters/chain/trade-calls.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import type { ContractProof } from '../../../../proofs/proof.ts';
-import type { Network, TradeMarket } from '../../../../sharing/network-file.ts';
+import type { Network, TradeMarket } from '../../../../sharing/network/network-file.ts';
 import { offerSignals, receiptSigners } from '../../../../sharing/trade/offer-call.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { claimIn } from '../../../../sharing/trade/preview-claim.ts';
 import type { KeyDelivery } from '../../../../sharing/trade/purchase-workflow.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';
-import { type MemberContext, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { withSeal } from '../trades/offer-views.ts';
 
 type EventName = StoredEvent['event'];

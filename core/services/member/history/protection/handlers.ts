@@ -6,7 +6,7 @@
 
 import type { TradeRef } from '../../../../operations/protection.ts';
 import type { CallContext } from '../../../hosting/link.ts';
-import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 import { checkTrade } from './check.ts';
 import { collectFacts, type Trade } from './facts.ts';

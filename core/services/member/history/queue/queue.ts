@@ -6,7 +6,7 @@
 import { AppError } from '../../../../base/app-error.ts';
 import { QueuedSales } from '../../selling/queue/queued-sales.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type MemberContext, ownTopics } from '../../work/member.ts';
+import { type MemberContext, ownTopics } from '../../work/member-context.ts';
 import { cancelQueuedJob, listQueuedJobs } from './queued-jobs.ts';
 
 export function openQueue(member: MemberContext): Feature<'queue.'> {

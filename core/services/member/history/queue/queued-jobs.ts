@@ -5,7 +5,7 @@
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { QueueEntryView } from '../../../../operations/queue.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { requirementOf } from '../../../../sharing/trade/request-workflow.ts';
@@ -16,7 +16,7 @@ import { isDraft } from '../../selling/offers/withdrawal.ts';
 import type { JobView } from '../../work/agenda/agenda.ts';
 import { workId } from '../../work/agenda/job-reports.ts';
 import type { Job } from '../../work/agenda/stored-jobs.ts';
-import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, whileOnline } from '../../work/member-context.ts';
 
 interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
   /** The prefix of the name that the step's transaction gets in the outbox. */

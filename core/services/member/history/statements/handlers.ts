@@ -5,9 +5,9 @@
  */
 
 import type { OwnMonth } from '../../../../operations/statements.ts';
-import type { PaymentFilter } from '../../../../sharing/chain-index.ts';
-import type { Rates } from '../../../../sharing/rates.ts';
-import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf, type TradePayment } from '../../../../sharing/settlement.ts';
+import type { Rates } from '../../../../sharing/accounting/rates.ts';
+import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf, type TradePayment } from '../../../../sharing/accounting/settlement.ts';
+import type { PaymentFilter } from '../../../../sharing/chain/chain-index.ts';
 import { networkIn } from '../../../network/renewal.ts';
 import { entryViews, statementNumberOf, tradingName } from '../../../network/statement-entries.ts';
 import { joinedName } from '../../home/member-authorities.ts';
@@ -15,7 +15,7 @@ import type { ReadingHome } from '../../home/ports.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { totalWorth } from './total-worth.ts';
 
 export function statementHandlers({ openHome, host }: MemberContext): Handlers<'statement.'> {

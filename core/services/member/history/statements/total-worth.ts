@@ -5,8 +5,8 @@
 import type { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
+import { type PaidPrices, worthOfAll } from '../../../../sharing/accounting/rates.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
-import { type PaidPrices, worthOfAll } from '../../../../sharing/rates.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { secondsOf } from '../trades/payments.ts';

@@ -12,10 +12,10 @@ import { isMyTurn, isOver, offerFilters } from '../../../../operations/offer-sta
 import type { OfferView } from '../../../../operations/offers.ts';
 import { matches, pageOf, type SearchRequest } from '../../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
 import { partsOf } from '../../data/datasets/lineage.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import { type MemberContext, whileOnline } from '../../work/member.ts';
+import { type MemberContext, whileOnline } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { largeSellers } from './large-sellers.ts';
 import { briefView, isReceived, listedView, withSeal } from './offer-views.ts';

@@ -10,7 +10,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
@@ -21,7 +21,7 @@ import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 

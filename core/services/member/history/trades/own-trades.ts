@@ -10,7 +10,7 @@ import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
-import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
 import { saleStates, type TradeOffer } from '../../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
 import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';

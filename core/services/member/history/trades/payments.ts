@@ -14,7 +14,7 @@ import type { RoleName } from '../../../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { largeSellers } from './large-sellers.ts';
 import {
   completeViews,

@@ -10,12 +10,12 @@ import { visibleLine } from '../../../../base/visible-text.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import type { leftOutReasons } from '../../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import { transferOf } from '../../../../sharing/watch.ts';
+import { transferOf } from '../../../../sharing/workflows/watch.ts';
 import { originOf, provedPositions } from '../../buying/received/origin.ts';
 import { type JoinedPurchase, writeJoinedNote } from '../../buying/received/origin-note.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { privateNames } from '../../membership/names/private-names.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { listedTrades } from './offer-list.ts';
 

@@ -7,8 +7,8 @@
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../../base/sentence.ts';
-import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/requirement.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
 import { type Entry, entryName, type Listing, listingIn, serializeListing, signEntry } from '../../../../sharing/trade/catalogue.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
 import { requireReadyDataset } from '../../data/datasets/tables.ts';

@@ -13,7 +13,7 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
 import { attachTerms, termsOfDataset, termsText, termsView } from '../../data/terms-of-use.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { pastTrades } from '../past-trades.ts';
 import { pastPrices, pastRequests } from '../requests/past-requests.ts';
 import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from './entries.ts';

@@ -9,8 +9,8 @@ import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
-import { resultsOf } from '../../../../sharing/service-ports.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
+import { resultsOf } from '../../../../sharing/messages/service-ports.ts';
 import {
   ENTRIES_MAX,
   type Entry,

@@ -24,7 +24,7 @@ import {
   type SignedListing,
 } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import { resultsOf } from '../../../../sharing/service-ports.ts';
+import { resultsOf } from '../../../../sharing/messages/service-ports.ts';
 import { ENTRIES_MAX } from '../../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';

@@ -17,7 +17,7 @@ import { storedListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { ofActiveOwners, readCatalogue } from './entries.ts';
 import { type KnownListing, listingEntryView, newestListings } from './read-listings.ts';
 

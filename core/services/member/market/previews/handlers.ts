@@ -18,7 +18,7 @@ import { unknownOffer } from '../../history/trades/offer-views.ts';
 import { memoizedByKey } from '../../home/memo.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { planPreview } from '../../selling/offers/preview-plan.ts';
-import { type Handlers, isOwn, type MemberContext } from '../../work/member.ts';
+import { type Handlers, isOwn, type MemberContext } from '../../work/member-context.ts';
 import { judgesKnowing, nodesKnowing } from '../rule-support.ts';
 import { fetchPreview, ownPreview } from './previews.ts';
 import { describePreview, ownPreviewView } from './views.ts';

@@ -6,8 +6,8 @@
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import { documentFamily, hexIdsIn } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily, hexIdsIn } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 const integer = z.string().regex(/^\d+$/).transform(BigInt);

@@ -7,9 +7,9 @@ import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../../proofs/conditions/example.ts';
-import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import type { Requirement } from '../../../../proofs/conditions/requirement.ts';
 import { impossibleRequirement } from '../../../../sharing/trade/request-workflow.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<OpenHome, 'random'>, requirement: Requirement): Promise<AppError | null> {

@@ -6,10 +6,10 @@ import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { RequirementView } from '../../../../operations/requests.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { isPast } from '../../../../sharing/terms.ts';
+import { isPast } from '../../../../sharing/trade/deadline.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { orStoredIndex } from '../../home/stored-index.ts';
-import { isOwn, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
+import { isOwn, type MemberContext, secondsView, whileOnline } from '../../work/member-context.ts';
 import { type CheckedRequest, type RequestWithDescription, requirePublishedRequest } from './published-requests.ts';
 
 /** Reads a request. Returns undefined if the request is unknown, or if its description does not match its recorded hash. */

@@ -11,7 +11,7 @@ import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { ownerLimits } from '../../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { feeReserve } from '../../membership/delegates/payments.ts';
 
 /** One advance pays for this many periods of a free feed. */

@@ -3,9 +3,9 @@
  * file. It may also carry an *admission*, with which one of the network's authorities approves the invitee's membership in advance.
  */
 import { say } from '../../../../base/sentence.ts';
-import type { InvitationExtras } from '../../../../sharing/admission.ts';
 import { panelOf } from '../../../../sharing/authorities/panel.ts';
-import { readNetworkFile } from '../../../../sharing/network-file.ts';
+import type { InvitationExtras } from '../../../../sharing/membership/admission.ts';
+import { readNetworkFile } from '../../../../sharing/network/network-file.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from './lookup.ts';
 

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { titleList } from '../../../../dataset/table/cut-plan.ts';
-import type { Requirement, RequirementSlot } from '../../../../proofs/conditions/words.ts';
+import type { Requirement, RequirementSlot } from '../../../../proofs/conditions/requirement.ts';
 import { shareError } from './lookup.ts';
 
 const isDefaultCondition = ({ kind, claims }: RequirementSlot) =>

@@ -3,7 +3,7 @@
  * First `grantDelegate` runs in the member's home, and returns a *grant* with the delegate's secret seed.
  * Then `createDelegateHome` builds the new home from that grant. The two steps may run in different processes, and both are safe to repeat.
  */
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { type DelegateGrant, grantOf } from './grant.ts';
 import { type NewDelegate, reserveDelegate, startDelegate, withMutex } from './maintenance.ts';
 

@@ -3,19 +3,19 @@
  * the member, with one pseudonym and a limited *working balance* of coins. The member's home renews each delegate's enrolment and tops up
  * its coins. A delegate's own home watches its enrolment and pays out its earnings (docs/spec/delegates.md).
  */
-import { most } from '../../../../adapters/chain/fees.ts';
+import { most } from '../../../../adapters/chain/transactions/fees.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { DelegateView } from '../../../../operations/delegates.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type Handlers, type MemberContext, secondsView } from '../../work/member.ts';
+import { aboutMembership, type Handlers, type MemberContext, secondsView } from '../../work/member-context.ts';
 import { endDelegate } from './ending.ts';
 import {
   changeWorkingBalance,

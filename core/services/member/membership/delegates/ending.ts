@@ -6,8 +6,8 @@
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
-import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflows/workflow.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { topUpsOf } from './maintenance.ts';
 import { feeReserve } from './payments.ts';

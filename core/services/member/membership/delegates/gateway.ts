@@ -9,7 +9,7 @@ import { say } from '../../../../base/sentence.ts';
 import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
 import type { DelegateView } from '../../../../operations/delegates.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import type { Call } from '../../work/member.ts';
+import type { Call } from '../../work/member-context.ts';
 import { createDelegateHome, type DelegateGrant } from './grant.ts';
 
 /**

@@ -6,16 +6,16 @@
  * Not even its purchases raise the limit, because a thief who controls the delegate could buy from an accomplice.
  */
 
-import { least, most } from '../../../../adapters/chain/fees.ts';
+import { least, most } from '../../../../adapters/chain/transactions/fees.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
-import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflows/workflow.ts';
 import { delegateCannot } from '../../home/delegation.ts';
 import { clocksDiffer } from '../../home/membership-errors.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { renewalSeconds } from '../../home/renewal-time.ts';
 import { Payments } from './payments.ts';

@@ -3,13 +3,13 @@
  * unattended computer, and this code runs there. The delegate keeps only the amount that it needs for trading, its working balance.
  */
 
-import { least, most } from '../../../../adapters/chain/fees.ts';
+import { least, most } from '../../../../adapters/chain/transactions/fees.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { ALLOWANCE_WEI } from '../../../../base/coins.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { delegateMutex, totalBalance } from './maintenance.ts';
 import { feeReserve, Payments } from './payments.ts';
 

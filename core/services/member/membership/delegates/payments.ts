@@ -6,12 +6,12 @@
  */
 
 import { z } from 'zod';
-import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
-import { gasPrices } from '../../../../adapters/chain/fees.ts';
+import { withChainErrors } from '../../../../adapters/chain/contracts/contract-events.ts';
+import { gasPrices } from '../../../../adapters/chain/transactions/fees.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
-import { documentFamily, type StoredDocument } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily, type StoredDocument } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { weiText } from '../../home/delegation.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 

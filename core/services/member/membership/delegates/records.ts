@@ -8,10 +8,10 @@ import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { weiText } from '../../home/delegation.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /** The search for delegates stops after this many consecutive numbers without an enrolment. */

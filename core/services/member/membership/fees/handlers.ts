@@ -2,10 +2,10 @@
  * Handles the operations that show and set a member's limit for transaction fees, and that estimate the fee for publishing.
  * Only external chains charge fees.
  */
-import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
-import { gasPrices, roundedUp } from '../../../../adapters/chain/fees.ts';
+import { withChainErrors } from '../../../../adapters/chain/contracts/contract-events.ts';
+import { gasPrices, roundedUp } from '../../../../adapters/chain/transactions/fees.ts';
 import { feeLimitDocument, feeLimitOf } from '../../home/fee-limit.ts';
-import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 
 /** The gas of `publish` in contracts/snapshots, with room for a long description. */
 const PUBLISHING_GAS = 400_000n;

@@ -6,14 +6,14 @@
 
 import { z } from 'zod';
 import type { AdmissionView, IdentityView } from '../../../../operations/identity.ts';
-import { entityRoles } from '../../../../sharing/chain-reader.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
+import { entityRoles } from '../../../../sharing/chain/chain-reader.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { admissionRefusal, holdAdmission } from '../../home/held-admission.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
-import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { addRole, openRoleRequest, roleNames } from './roles.ts';
 

@@ -8,7 +8,7 @@ import { AppError, isAppError } from '../../../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../../../base/sentence.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
-import { aboutMembership, type MemberContext } from '../../work/member.ts';
+import { aboutMembership, type MemberContext } from '../../work/member-context.ts';
 
 const POLL_MS = 5_000;
 /** The pause after a refusal or a failed renewal, and between two checks of the expiry dates. */

@@ -10,13 +10,13 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { type IdentityView, type RoleRequestView, roleRequestView } from '../../../../operations/identity.ts';
 import { type RoleName, roleName } from '../../../../operations/shapes.ts';
-import { entityRoles } from '../../../../sharing/chain-reader.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
+import { entityRoles } from '../../../../sharing/chain/chain-reader.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { membershipRevoked, roleLabels, roleMissing } from '../../home/membership-errors.ts';
-import type { OpenHome } from '../../home/participant.ts';
-import { aboutMembership, type MemberContext } from '../../work/member.ts';
+import type { OpenHome } from '../../home/open-home.ts';
+import { aboutMembership, type MemberContext } from '../../work/member-context.ts';
 import { enrolDelegate, withMutex } from '../delegates/maintenance.ts';
 import { delegatesIn } from '../delegates/records.ts';
 

@@ -6,9 +6,9 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { noMajority } from '../../../../sharing/authorities/panel.ts';
-import { signName } from '../../../../sharing/confirmed-name.ts';
-import type { NameRequest } from '../../../../sharing/name-messages.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import { signName } from '../../../../sharing/membership/confirmed-name.ts';
+import type { NameRequest } from '../../../../sharing/membership/name-messages.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { publishName } from './directory.ts';
 import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-records.ts';
 

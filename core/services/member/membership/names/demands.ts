@@ -6,7 +6,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
 import { say } from '../../../../base/sentence.ts';
-import type { NameEntry } from '../../../../sharing/confirmed-name.ts';
+import type { NameEntry } from '../../../../sharing/membership/confirmed-name.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { confirmedNames, readDirectory, validEntries } from './directory.ts';
 import { namesUnreachable } from './read-names.ts';

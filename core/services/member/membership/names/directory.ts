@@ -12,9 +12,15 @@ import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import type { ConfirmedNameView } from '../../../../operations/confirmed-names.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import { type NameEntry, type NameNetwork, nameEntrySchema, namesUnsupported, validEntry } from '../../../../sharing/confirmed-name.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
+import {
+  type NameEntry,
+  type NameNetwork,
+  nameEntrySchema,
+  namesUnsupported,
+  validEntry,
+} from '../../../../sharing/membership/confirmed-name.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { readNodes } from './read-names.ts';

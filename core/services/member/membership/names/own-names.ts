@@ -8,14 +8,14 @@ import { AppError } from '../../../../base/app-error.ts';
 import { companyName } from '../../../../base/company-name.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import { namesUnsupported } from '../../../../sharing/confirmed-name.ts';
-import { nameFixed } from '../../../../sharing/name-messages.ts';
+import { namesUnsupported } from '../../../../sharing/membership/confirmed-name.ts';
+import { nameFixed } from '../../../../sharing/membership/name-messages.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
 import { delegateCannot } from '../../home/delegation.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type MemberContext, whileOnline } from '../../work/member.ts';
+import { aboutMembership, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { advanceName } from './confirm-name.ts';
 import {
   type Holder,

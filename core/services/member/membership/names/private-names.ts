@@ -11,9 +11,9 @@ import { claimedName, PRIVATE_NAME_LENGTH_MAX } from '../../../../base/names.ts'
 import type { Sentence } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import { describePrivateName } from '../../../../operations/confirmed-names.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import type { Claimed } from '../../../../sharing/listings/share-rules.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

@@ -3,7 +3,7 @@
  * that the network's authorities have confirmed.
  */
 
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { confirmedNames } from './directory.ts';
 import { privateNames, unconfirmedNames } from './private-names.ts';
 

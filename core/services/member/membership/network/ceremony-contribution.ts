@@ -11,6 +11,7 @@ import { pseudonymSigner } from '../../../../adapters/http/request-signature.ts'
 import { poll } from '../../../../adapters/system/polling.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import {
   type CeremonyWatch,
   CONTRIBUTOR_DIGITS_MAX,
@@ -22,14 +23,13 @@ import {
   hostedSchema,
   keysId,
   usesPublicFile,
-} from '../../../../sharing/ceremony.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+} from '../../../../sharing/network/ceremony.ts';
 import { checkFiles, requireListed } from '../../../ceremony/checks.ts';
 import { addContribution } from '../../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
 import { Workspace } from '../../../ceremony/workspace.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 
 const ownSchema = z.object({
   ...contributorSchema.shape,

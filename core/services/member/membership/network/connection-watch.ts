@@ -4,7 +4,7 @@
  */
 import { english } from '../../../../base/sentence.ts';
 import { explainParts, troubledParts } from '../../../../operations/connection.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 
 /** The pause between two probes. It is shorter while a service has a problem, so the recovery is noticed soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };

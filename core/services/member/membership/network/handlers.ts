@@ -4,16 +4,16 @@
  * Warnings about an authority (one company's key service) are kept in memory until the user dismisses them.
  */
 
-import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
+import { requireValidators } from '../../../../adapters/chain/validators/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
 import { hostsAndPorts } from '../../../../base/hosts.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { ProgressView } from '../../../../operations/shapes.ts';
-import { readJoiningFile } from '../../../../sharing/joining-file.ts';
+import { readJoiningFile } from '../../../../sharing/membership/joining-file.ts';
 import { ceremonyWatch } from '../../../ceremony/call-watch.ts';
 import { verificationOf } from '../../../network/verification-view.ts';
 import { loadBacklog } from '../../data/datasets/restore-backlog.ts';
-import type { Handlers, MemberContext, MemberHost } from '../../work/member.ts';
+import type { Handlers, MemberContext, MemberHost } from '../../work/member-context.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from './ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from './status.ts';
 

@@ -6,13 +6,13 @@
 
 import type { FreshnessView } from '../../../../operations/network.ts';
 import { hasReleasedPrograms } from '../../../../proofs/released-programs.ts';
-import { noContract } from '../../../../sharing/chain.ts';
-import type { IndexStatus } from '../../../../sharing/chain-index.ts';
+import { noContract } from '../../../../sharing/chain/chain.ts';
+import type { IndexStatus } from '../../../../sharing/chain/chain-index.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import { networkMakesBlocks } from '../../../network/validator-survey.ts';
 import { hasAnswered, VALID_MS } from '../../home/connection-rules.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { type Handlers, type MemberContext, whileOnline } from '../../work/member.ts';
+import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 
 /** How long the chain's time is estimated from the local clock before it is read again. */

@@ -9,9 +9,9 @@ import { openChannel } from '../../../../adapters/home/sealed-channel.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import type { Documents } from '../../../../sharing/documents/documents.ts';
 import type { RestoreProgress } from '../../recovery/restore/restore.ts';
-import type { Call } from '../../work/member.ts';
+import type { Call } from '../../work/member-context.ts';
 import type { Restored } from '../reopening-program.ts';
 import { linkOver, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
 

@@ -3,7 +3,7 @@
  * Notifications, deliveries, the steps of jobs and changes of health each become a log entry.
  */
 import { english } from '../../../../base/sentence.ts';
-import type { MemberEvents, MemberHost } from '../../work/member.ts';
+import type { MemberEvents, MemberHost } from '../../work/member-context.ts';
 
 export type Log = (event: string, data: object) => void;
 

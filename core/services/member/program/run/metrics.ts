@@ -10,7 +10,7 @@ import { isAppError } from '../../../../base/app-error.ts';
 import { connectionParts, connectionPartView } from '../../../../operations/connection.ts';
 import { healthView } from '../../../../operations/health.ts';
 import { verificationGauges } from '../../../network/verification-view.ts';
-import type { Call } from '../../work/member.ts';
+import type { Call } from '../../work/member-context.ts';
 
 /**
  * How long a scrape waits while the chain is not working.

@@ -16,7 +16,7 @@ import { type OperationName, operations } from '../../../../operations/table.ts'
 import { type CallContext, faultText } from '../../../hosting/link.ts';
 import { warnOfAuthority } from '../../membership/network/handlers.ts';
 import { sealingTask } from '../../work/conversion-task.ts';
-import type { Call, MemberContext } from '../../work/member.ts';
+import type { Call, MemberContext } from '../../work/member-context.ts';
 import { prepareForCommand } from '../program.ts';
 import { ReopeningProgram } from '../reopening-program.ts';
 import { type Log, loggingHost } from './log.ts';

@@ -4,7 +4,7 @@
  * Nothing is written here: the corrections are collected in `writes`, and the lost or unwanted items in `report`.
  */
 
-import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
 import { allDeletions, saveDeletion } from '../../data/datasets/deletion-records.ts';

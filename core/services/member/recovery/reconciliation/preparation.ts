@@ -3,21 +3,21 @@
  * member uses up every nonce that it has signed, so nobody can replay a lost transaction (rule L4). It then fetches the restored network's
  * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9).
  */
-import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connect.ts';
-import { withChainErrors } from '../../../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../../../adapters/chain/ethers-authorities.ts';
-import type { ChainProvider } from '../../../../adapters/chain/ethers-provider.ts';
+import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connection/connect.ts';
+import type { ChainProvider } from '../../../../adapters/chain/connection/ethers-provider.ts';
+import { withChainErrors } from '../../../../adapters/chain/contracts/contract-events.ts';
 import { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
-import { fillNonces } from '../../../../adapters/chain/nonce-filling.ts';
+import { createAuthoritiesReader } from '../../../../adapters/chain/readers/ethers-authorities.ts';
+import { fillNonces } from '../../../../adapters/chain/transactions/nonce-filling.ts';
 import type { Follower } from '../../../../adapters/chain/verified/follower.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
-import { type Network, networkFileHash } from '../../../../sharing/network-file.ts';
-import { keepsContracts } from '../../../../sharing/network-succession.ts';
+import { type Network, networkFileHash } from '../../../../sharing/network/network-file.ts';
+import { keepsContracts } from '../../../../sharing/network/network-succession.ts';
 import { trustIn } from '../../../network/home-trust.ts';
 import { fileInForce, type HeldNetwork, networkIn, requireKnownContracts } from '../../../network/renewal.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 
 /**

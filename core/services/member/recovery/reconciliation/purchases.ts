@@ -6,7 +6,7 @@
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
-import { hasDocument, removeRecord } from '../../../../sharing/documents.ts';
+import { hasDocument, removeRecord } from '../../../../sharing/documents/documents.ts';
 import { FREE_WEI } from '../../../../sharing/listings/feed-books.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';

@@ -4,19 +4,19 @@
  * program is then reopened, which resets the home's documents to the restored chain. Finally, the lost actions are repeated.
  */
 
-import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
+import { requireValidators } from '../../../../adapters/chain/validators/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { english, type Sentence, say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { ReconciliationView } from '../../../../operations/reconciliation.ts';
-import { type Network, networkFileHash, readNetworkFile } from '../../../../sharing/network-file.ts';
-import { isSameCode, signerCode } from '../../../../sharing/signer-code.ts';
+import { type Network, networkFileHash, readNetworkFile } from '../../../../sharing/network/network-file.ts';
+import { isSameCode, signerCode } from '../../../../sharing/network/signer-code.ts';
 import { type HeldNetwork, networkIn } from '../../../network/renewal.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Feature } from '../../work/feature.ts';
-import { aboutMembership, type Handlers, type MemberContext, ownTopics } from '../../work/member.ts';
+import { aboutMembership, type Handlers, type MemberContext, ownTopics } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { lostMarkets, olderFileRefused, prepare, revertToFile } from './preparation.ts';
 import { repeaters } from './repeating.ts';

@@ -4,33 +4,33 @@
  * Each step reads the chain first, so it is safe to repeat. No step buys data or makes an offer (rule L6).
  */
 
-import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory } from '../../../../adapters/chain/readers/chain-history.ts';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
-import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { hasDocument } from '../../../../sharing/documents.ts';
+import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents/documents.ts';
 import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
-import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts';
+import { failureToReport, resultsOf } from '../../../../sharing/messages/service-ports.ts';
 import { uploadFiles } from '../../../../sharing/trade/offer-workflow.ts';
 import type { SaleProxy } from '../../../../sharing/trade/ports.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
-import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflows/workflow.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';
 import { closeRequest } from '../../buying/requests/close-request.ts';
 import { requests } from '../../buying/requests/publish-request.ts';
 import { loadDeletion, newDeletion, saveDeletion, unfinishedDeletions } from '../../data/datasets/deletion-records.ts';
 import { deletionFinder } from '../../data/datasets/node-deletion.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { enrolDelegate, withMutex } from '../../membership/delegates/maintenance.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import { feedDocument } from '../../selling/feeds/records.ts';
 import { withdrawOffer } from '../../selling/offers/withdrawal.ts';
 import type { JobName } from '../../work/agenda/stored-jobs.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import type { RepeatStep, Report } from './report.ts';
 

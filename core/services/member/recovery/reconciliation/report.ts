@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import type { Loss } from '../../home/chain-memory.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

@@ -6,9 +6,9 @@
 
 import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts';
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
-import { type KindsWith, kindOf, memberKindsWhere } from '../../../../sharing/document-kinds.ts';
+import { type KindsWith, kindOf, memberKindsWhere } from '../../../../sharing/documents/document-kinds.ts';
 import type { Loss } from '../../home/chain-memory.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { Payments } from '../../membership/delegates/payments.ts';
 import { nameRecords, saveRecord } from '../../membership/names/own-name-records.ts';

@@ -6,10 +6,10 @@
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { UnpaidView } from '../../../../operations/reconciliation.ts';
-import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
 import { orderOfReceived } from '../../buying/purchases/kept-deliveries.ts';
 import { isFree, type LostPayment, lostPaymentDocument, lostPayments } from '../../buying/purchases/lost-payments.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';

@@ -3,15 +3,15 @@
  * The restore fetches only the newest and the needed datasets first, so the home is usable soon.
  * The rest is the backlog, which this file fetches in batches, either for the restore command or in the background.
  */
-import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/readers/chain-history.ts';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import type { Keyed, Restored } from '../../../../sharing/restored.ts';
+import type { Keyed, Restored } from '../../../../sharing/documents/restored.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { DatasetFetcher } from '../../data/datasets/dataset-fetcher.ts';
 import { loadBacklog, saveBacklog } from '../../data/datasets/restore-backlog.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { lackingAmong } from './selection.ts';
 import { restoreTermsOf } from './terms.ts';
 

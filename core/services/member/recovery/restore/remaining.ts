@@ -3,17 +3,17 @@
  * usable soon. This file downloads them in a background task, and downloads a single dataset immediately if an operation needs it.
  */
 import { hash } from 'node:crypto';
-import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory } from '../../../../adapters/chain/readers/chain-history.ts';
 import type { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { hasDocument } from '../../../../sharing/documents.ts';
-import { notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents/documents.ts';
+import { notRestorable, type Restored } from '../../../../sharing/documents/restored.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS } from '../../../scheduler/task.ts';
 import { backlogDocument } from '../../data/datasets/restore-backlog.ts';
-import type { MemberContext, MemberEvents } from '../../work/member.ts';
+import type { MemberContext, MemberEvents } from '../../work/member-context.ts';
 import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 
 type Work = MemberEvents['work'];

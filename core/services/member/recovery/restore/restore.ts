@@ -5,15 +5,15 @@
  * and has checked that data against the chain. So an interrupted restore is safe to repeat.
  */
 
-import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory } from '../../../../adapters/chain/readers/chain-history.ts';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { Keyed, Restored } from '../../../../sharing/restored.ts';
+import type { Keyed, Restored } from '../../../../sharing/documents/restored.ts';
 import { foundViews } from '../../buying/subscriptions/orphaned.ts';
 import { DatasetFetcher } from '../../data/datasets/dataset-fetcher.ts';
 import { backlogDocument, saveBacklog } from '../../data/datasets/restore-backlog.ts';
-import type { OpenHome, OpenHomeConfig } from '../../home/participant.ts';
-import { unlockMemberHome } from '../../home/participant-home.ts';
+import { unlockMemberHome } from '../../home/home-opening.ts';
+import type { OpenHome, OpenHomeConfig } from '../../home/open-home.ts';
 import { findDelegates } from '../../membership/delegates/records.ts';
 import { restoreNames } from '../../membership/names/own-name-records.ts';
 import { restoreListings } from '../../selling/listings/own-listings.ts';

@@ -3,11 +3,12 @@
  * A long history takes a long time to download, so the home becomes usable once it has the newest items and those that are in use.
  * The rest follows later. All lists are oldest first.
  */
-import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+
 import { subjectOf } from '../../../../adapters/chain/index/row-codec.ts';
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/readers/chain-history.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { hexIdsIn } from '../../../../sharing/documents.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { hexIdsIn } from '../../../../sharing/documents/documents.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { deletionDocuments } from '../../data/datasets/deletion-records.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';

@@ -5,9 +5,9 @@
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { hexIdsIn } from '../../../../sharing/documents.ts';
-import type { Miss } from '../../../../sharing/restored.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import { hexIdsIn } from '../../../../sharing/documents/documents.ts';
+import type { Miss } from '../../../../sharing/documents/restored.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
 import { attachedTermsDocument } from '../../data/terms-of-use.ts';

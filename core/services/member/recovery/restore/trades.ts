@@ -2,15 +2,15 @@
  * Rebuilds the local documents of a member's requests, offers and purchases from the chain, when a home is restored from its recovery
  * phrase. It covers the current market (version 2). It never publishes, buys or pays, and replaces no existing document.
  */
-import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/chain-history.ts';
+import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/readers/chain-history.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { say } from '../../../../base/sentence.ts';
 import { readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { type Keyed, type Miss, notRestorable, type Restored } from '../../../../sharing/documents/restored.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
-import { type Keyed, type Miss, notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { bindingClaimIn } from '../../../../sharing/trade/preview-claim.ts';

@@ -5,9 +5,9 @@
  */
 import { z } from 'zod';
 import { path } from '../../../../operations/shapes.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import { lineageSchema } from '../../../../sharing/lineage.ts';
+import { lineageSchema } from '../../../../sharing/datasets/lineage.ts';
 import { listingSchema } from '../../../../sharing/listings/listing.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 
 export const datasetIds = z.array(hexOfLength(32));
 

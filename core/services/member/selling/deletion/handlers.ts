@@ -16,7 +16,7 @@ import { type Deletion, describeDeletion, listDeletions, loadDeletion } from '..
 import { partsOf } from '../../data/datasets/lineage.ts';
 import { archiveDataset, renameDataset } from '../../data/datasets/rename-and-archive.ts';
 import { requireOfferView } from '../../history/trades/offer-views.ts';
-import { blockingErrorOf, type Handlers, type MemberContext, secondsView, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, type Handlers, type MemberContext, secondsView, whileOnline } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { beginDeletion } from './delete-dataset.ts';
 

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { DAY_MS } from '../../../../base/durations.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import type { Deletion } from '../../data/datasets/deletion-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

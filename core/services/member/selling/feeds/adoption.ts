@@ -4,17 +4,17 @@
  * A crash can leave a dataset that no period refers to, and a backup lacks the datasets that were recorded later.
  * This file attaches such datasets to their periods before the feed closes or offers anything, so no period is closed twice (rule O8).
  */
-import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/readers/chain-history.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
 import { eraseDataset, requireDataset } from '../../data/datasets/datasets.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { otherDatasetIds } from '../../home/period-names.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';

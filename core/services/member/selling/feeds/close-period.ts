@@ -10,7 +10,7 @@ import type { Cursor, JournalReader } from '../../../../dataset/readings/reading
 import { type MadeTable, readableTable } from '../../../../dataset/readings/table-of-readings.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { checkTemplate, resultOf } from '../../../../sharing/listings/template-check.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
 import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';

@@ -10,7 +10,7 @@ import { compareDecimals, parseDecimal } from '../../../../dataset/decimal.ts';
 import { TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
 import { plain } from '../../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots, UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
-import { type Claim, type RequirementSlot, SLOTS_MAX } from '../../../../proofs/conditions/words.ts';
+import { type Claim, type RequirementSlot, SLOTS_MAX } from '../../../../proofs/conditions/requirement.ts';
 import { type FeedPromise, neededValues, rowInterval } from '../../../../sharing/listings/coverage.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { shortestPeriodMs } from '../../../../sharing/listings/periods.ts';

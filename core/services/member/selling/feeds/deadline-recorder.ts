@@ -9,7 +9,7 @@ import { isSkipped, type Listing } from '../../../../sharing/listings/listing.ts
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { deadlineRemedy } from '../../work/health/rules.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Selling } from '../listings/listings.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';

@@ -17,7 +17,7 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Selling } from '../listings/listings.ts';
 import { loadListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';

@@ -7,7 +7,7 @@ import { say, sentenceOf } from '../../../../base/sentence.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
 import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
 import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing } from '../listings/own-listings.ts';
 import { lostColumnError, publishFeed } from './listing.ts';

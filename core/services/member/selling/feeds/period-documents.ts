@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { periodId } from '../../home/period-names.ts';
 import type { LocalHome } from '../../home/ports.ts';

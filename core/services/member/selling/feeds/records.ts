@@ -9,11 +9,11 @@ import { conversionSchema } from '../../../../dataset/readings/series-conversion
 import { takes } from '../../../../dataset/table/cut-choice.ts';
 import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
 import { localizedText } from '../../../../operations/shapes.ts';
-import { requirementSchemaFor } from '../../../../proofs/conditions/words.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { requirementSchemaFor } from '../../../../proofs/conditions/requirement.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { cadenceSchema, periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasOptionalColumns, templateSchema } from '../../../../sharing/listings/template.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 
 const feedSchema = z.strictObject({
   version: z.literal(1),

@@ -13,7 +13,7 @@ import { readingOfStretch } from '../../../../sharing/seal/exposure.ts';
 import { lineageOfTable } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { describeDatasetById } from '../../data/datasets/views.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
 import { type FeedColumn, seriesOf } from './records.ts';

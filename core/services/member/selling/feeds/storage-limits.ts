@@ -9,7 +9,7 @@ import { storageQuorum } from '../../../../base/quorums.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { sealedLength } from '../../../../sharing/seal/payload.ts';
 import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
 

@@ -8,7 +8,7 @@ import type { IndexTables, SaleGroup } from '../../../../adapters/chain/index/in
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import type { IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../../sharing/chain/chain-index.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { type Order, orderIn } from '../../../../sharing/listings/order.ts';
 import type { ListingRequest } from '../../../../sharing/listings/owner-rules.ts';

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { listingDocument } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';

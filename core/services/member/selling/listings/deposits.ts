@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { wei } from '../../../../operations/shapes.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const schema = z.strictObject({ version: z.literal(1), limit: wei });

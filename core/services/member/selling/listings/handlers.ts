@@ -16,7 +16,7 @@ import { catalogueSearch } from '../../market/catalogue/search.ts';
 import { thumbnailOf } from '../../market/catalogue/thumbnails.ts';
 import { describePreview } from '../../market/previews/views.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { draftOfDataset, suggestListing } from './dataset-draft.ts';
 import { subscriberDemands } from './demands.ts';
 import { depositLimit, saveDepositLimit } from './deposits.ts';

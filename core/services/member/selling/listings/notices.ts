@@ -7,7 +7,7 @@ import { say } from '../../../../base/sentence.ts';
 import type { AboutView } from '../../../../operations/shapes.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
-import type { Notice } from '../../work/member.ts';
+import type { Notice } from '../../work/member-context.ts';
 import type { Buyer } from './buyers.ts';
 
 export function unadmittedNotice(listing: Listing, { state, claimed }: Buyer, aboutListing: AboutView): Notice | null {

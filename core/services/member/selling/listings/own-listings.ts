@@ -14,9 +14,10 @@ import { type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
-import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
-import { noContract } from '../../../../sharing/chain.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/requirement.ts';
+import { noContract } from '../../../../sharing/chain/chain.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
   type Listing,
@@ -34,10 +35,9 @@ import {
 import { fitsInOrders } from '../../../../sharing/listings/order.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
 import { type Audience, audienceOf } from '../../../../sharing/seal/audience.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
 import { uploadTerms } from '../../data/terms-of-use.ts';
 import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../../home/listing-records.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { tradeTools } from '../../home/trade-tools.ts';

@@ -31,7 +31,7 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
 import { type Book, type BookState, DAY_SECONDS, type RunningOffer, shareAccount } from './book.ts';

@@ -7,7 +7,7 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import { type MatchView, matchingVerdicts } from '../../../../operations/requests.ts';
 import { type AskedPeriod, askedPeriod } from '../../../../proofs/conditions/asked-period.ts';
-import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { Lineage } from '../../../../sharing/datasets/lineage.ts';
 import { exclusiveConflict } from '../../../../sharing/trade/exclusivity.ts';
 import type { DatasetUse } from '../../../../sharing/trade/market.ts';
 import { jointUse } from '../../../../sharing/trade/markets.ts';
@@ -20,7 +20,7 @@ import { overlapFinder } from '../../data/datasets/overlaps.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { KnownRequest } from '../../market/requests/published-requests.ts';
-import { whileOnline } from '../../work/member.ts';
+import { whileOnline } from '../../work/member-context.ts';
 import type { DatasetMatch } from './matcher.ts';
 import { sales } from './offers.ts';
 

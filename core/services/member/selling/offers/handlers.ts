@@ -15,7 +15,7 @@ import { requireOfferView } from '../../history/trades/offer-views.ts';
 import { otherPreviewError } from '../../market/previews/previews.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { removeCopies } from '../../market/requests/request-copies.ts';
-import type { Handlers, MemberContext } from '../../work/member.ts';
+import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { requireAgreement, requireAgreementFor } from '../shares/exposure.ts';
 import { hasSeals } from '../shares/outlets.ts';

@@ -12,8 +12,8 @@ import { createQueue, mapConcurrently, type TaskQueue } from '../../../../base/t
 import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-period.ts';
 import { type Match, matcherOf } from '../../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { hasDocument } from '../../../../sharing/documents.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents/documents.ts';
 import { datasets, READS_AT_ONCE } from '../../data/datasets/datasets.ts';
 import { knownParts } from '../../data/datasets/lineage.ts';
 import { renewedDocument } from '../../data/datasets/tables.ts';

@@ -6,10 +6,10 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PartChoice } from '../../../../operations/parts.ts';
 import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import type { Watch } from '../../../../sharing/watch.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import type { Watch } from '../../../../sharing/workflows/watch.ts';
 import { existingPart, makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';

@@ -8,7 +8,7 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView, requestTexts } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { isPast } from '../../../../sharing/terms.ts';
+import { isPast } from '../../../../sharing/trade/deadline.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
 import {
   type CheckedRequest,
@@ -19,7 +19,7 @@ import {
 } from '../../market/requests/published-requests.ts';
 import { copiedRequests } from '../../market/requests/request-copies.ts';
 import { publishedRequestView, timeNow } from '../../market/requests/views.ts';
-import { isOwn, type MemberContext, whileOnline } from '../../work/member.ts';
+import { isOwn, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';
 import { type Candidate, type DatasetMatch, Matcher } from './matcher.ts';
 

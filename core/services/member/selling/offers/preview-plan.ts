@@ -15,7 +15,7 @@ import { overlapFinder } from '../../data/datasets/overlaps.ts';
 import { planPart } from '../../data/datasets/parts.ts';
 import { hasBacklog } from '../../data/datasets/restore-backlog.ts';
 import { tableOfDataset } from '../../data/datasets/tables.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetsPreviewed, levelsSent, ownPreview, plannedPreview } from '../../market/previews/previews.ts';
 import { joinPreviews, ownPreviewView, type PreviewWithSources } from '../../market/previews/views.ts';

@@ -12,9 +12,9 @@ import { askedPeriod } from '../../../../proofs/conditions/asked-period.ts';
 import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
 import { type Match, matchOf } from '../../../../proofs/conditions/matching.ts';
+import type { Requirement } from '../../../../proofs/conditions/requirement.ts';
 import { claimTest, type KnownColumn } from '../../../../proofs/conditions/trial.ts';
-import type { Requirement } from '../../../../proofs/conditions/words.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /** Returns the columns of a whole dataset, each with the statistics (facts) that can be proved about it. */

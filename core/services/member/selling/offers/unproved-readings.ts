@@ -7,14 +7,14 @@ import { availableParallelism } from 'node:os';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Column } from '../../../../dataset/table/table.ts';
 import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
-import type { ReadyDataset } from '../../../../sharing/dataset-record.ts';
+import type { ReadyDataset } from '../../../../sharing/datasets/dataset-record.ts';
 import type { TradeRequest } from '../../../../sharing/trade/market.ts';
 import { datasets, requireDataset } from '../../data/datasets/datasets.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import type { Agenda } from '../../work/agenda/agenda.ts';
-import { whileOnline } from '../../work/member.ts';
+import { whileOnline } from '../../work/member-context.ts';
 import { sales } from './offers.ts';
 
 /** The table of an offer. `datasetId` is null for a part that is not made yet. `positions` are the columns that answer the request. */

@@ -7,7 +7,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
-import { submitOrAcceptDone } from '../../../../sharing/workflow.ts';
+import { submitOrAcceptDone } from '../../../../sharing/workflows/workflow.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { sales } from './offers.ts';

@@ -19,7 +19,7 @@ import { requireDataset, requireUnsealed } from '../../data/datasets/datasets.ts
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { planPart } from '../../data/datasets/parts.ts';
 import { termsOfDataset } from '../../data/terms-of-use.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { checkedConditions } from '../listings/dataset-draft.ts';
 import { ensureEpoch, loadEpoch } from '../listings/partners.ts';
 import { exposureWarning, requireAgreement } from '../shares/exposure.ts';

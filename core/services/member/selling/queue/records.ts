@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { queueEntryView, saleDecision } from '../../../../operations/queue.ts';
-import { documentFamily } from '../../../../sharing/documents.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { type Outlet, outletSchema } from '../../../../sharing/seal/exposure.ts';
 import type { LocalHome } from '../../home/ports.ts';
 

@@ -9,7 +9,7 @@ import { companyName } from '../../../../base/company-name.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { partnerCode } from '../../../../sharing/listings/share-rules.ts';
-import { isSameCode } from '../../../../sharing/signer-code.ts';
+import { isSameCode } from '../../../../sharing/network/signer-code.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';

@@ -4,13 +4,13 @@
  * turns them into a status. A feed is delivered in periods, such as hours, and can become overdue.
  */
 import type { ShareView } from '../../../../operations/shares.ts';
+import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { calendarOf } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
-import { whileOnline } from '../../../../sharing/while-online.ts';
 import { newestListing } from '../../home/listing-records.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';

@@ -6,11 +6,11 @@
 import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { ShareView } from '../../../../operations/shares.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
 import { namesWithReadings } from '../../../../sharing/seal/exposure.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { queuedSeals } from '../queue/records.ts';
 import { footprintComparer, hasSeals, isStillAtHome, profileOutlets } from './outlets.ts';
 

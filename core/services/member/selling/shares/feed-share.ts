@@ -21,7 +21,7 @@ import { newestListing, type StoredListing } from '../../home/listing-records.ts
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
 import type { PlannedChoice } from '../feeds/plan.ts';

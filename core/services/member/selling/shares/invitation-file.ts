@@ -6,10 +6,10 @@ import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts'
 import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import type { InvitationExtras } from '../../../../sharing/admission.ts';
 import { invitationText } from '../../../../sharing/listings/invitation.ts';
-import { readNetworkFile } from '../../../../sharing/network-file.ts';
-import { signerCode } from '../../../../sharing/signer-code.ts';
+import type { InvitationExtras } from '../../../../sharing/membership/admission.ts';
+import { readNetworkFile } from '../../../../sharing/network/network-file.ts';
+import { signerCode } from '../../../../sharing/network/signer-code.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { knownListing } from '../listings/own-listings.ts';

@@ -7,8 +7,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { singleDocument } from '../../../../sharing/documents.ts';
+import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
+import { singleDocument } from '../../../../sharing/documents/documents.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
@@ -29,9 +29,9 @@ import { lineages } from '../../data/datasets/lineage.ts';
 import { linkedFilesFinder } from '../../data/datasets/shared-rows.ts';
 import { renewedDocument } from '../../data/datasets/tables.ts';
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
-import type { OpenHome } from '../../home/participant.ts';
+import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import { feedDocument, type StoredFeed, seriesOf } from '../feeds/records.ts';
 import { sharesOf } from '../listings/partners.ts';
 

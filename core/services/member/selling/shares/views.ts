@@ -13,7 +13,7 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
 import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { BookState } from '../listings/book.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
 import type { Selling } from '../listings/listings.ts';

@@ -4,10 +4,10 @@
  * It also tracks the letters, the encrypted status messages that maker and customer exchange through a mailbox at the storage nodes.
  */
 import { z } from 'zod';
-import { documentFamily } from '../../../../sharing/documents.ts';
-import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { makerLetterSchema } from '../../../../sharing/fleets/letters.ts';
 import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
+import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { sentSchema } from '../../market/fleet-letters.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import { choiceOfColumn } from '../feeds/template-plan.ts';

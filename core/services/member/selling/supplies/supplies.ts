@@ -27,7 +27,7 @@ import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Handlers } from '../../work/member.ts';
+import type { Handlers } from '../../work/member-context.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
 import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { Supply, type SupplyContext } from './supply.ts';

@@ -10,7 +10,7 @@ import { fromHex, type Hex } from '../../../../base/bytes.ts';
 import { claimedName } from '../../../../base/names.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { type SupplyView, secondUseNote, takenRemedy } from '../../../../operations/invited-fleets.ts';
-import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { entityRoles } from '../../../../sharing/chain/chain-reader.ts';
 import { customerOf, invitationIdOf, readFleetInvitation, signFleetMandate } from '../../../../sharing/fleets/invitation.ts';
 import {
   type CustomerLetter,
@@ -30,7 +30,7 @@ import { newestListing } from '../../home/listing-records.ts';
 import { digestOf, FLEET_PSEUDONYM, hasRole, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
 import { readLetters, sendLetter } from '../../market/mailboxes.ts';
 import { enrolIfApproved } from '../../membership/identity/renewal.ts';
-import type { MemberContext } from '../../work/member.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
 import { knownListing, requireListing } from '../listings/own-listings.ts';

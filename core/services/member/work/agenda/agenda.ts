@@ -8,7 +8,7 @@
 import { type AppError, cancelled, isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { Clock } from '../../../../base/ports.ts';
 import { createQueue, type TaskQueue } from '../../../../base/task-queue.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import type { Documents } from '../../../../sharing/documents/documents.ts';
 import type { BuyingRule } from '../../../../sharing/trade/purchase-workflow.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';

@@ -8,7 +8,7 @@ import { hash } from 'node:crypto';
 import type { AboutView, Topic } from '../../../../operations/shapes.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import type { MemberContext, MemberEvents, MemberHost } from '../member.ts';
+import type { MemberContext, MemberEvents, MemberHost } from '../member-context.ts';
 import { describeProgress } from '../progress.ts';
 import type { AgendaPorts, JobView } from './agenda.ts';
 import type { JobName } from './stored-jobs.ts';

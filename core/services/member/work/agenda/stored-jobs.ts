@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { AppError } from '../../../../base/app-error.ts';
-import { type Documents, documentFamily, recordReader, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, documentFamily, recordReader, singleDocument } from '../../../../sharing/documents/documents.ts';
 
 const jobSchema = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase', 'deletion']),

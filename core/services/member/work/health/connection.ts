@@ -4,7 +4,7 @@
  * The health check uses the result to recognise when an outage of the network is the cause of a problem.
  */
 import type { ConnectionPartView } from '../../../../operations/connection.ts';
-import type { MemberContext } from '../member.ts';
+import type { MemberContext } from '../member-context.ts';
 
 export async function neededParts({ openHome, health }: MemberContext, kind: 'feed' | 'subscription'): Promise<ConnectionPartView[]> {
   const { connection } = openHome;

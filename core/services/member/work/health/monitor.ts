@@ -9,7 +9,7 @@ import { once } from '../../../../base/once.ts';
 import type { Clock } from '../../../../base/ports.ts';
 import { type HealthEntryView, type HealthView, healthView } from '../../../../operations/health.ts';
 import type { Topic } from '../../../../operations/shapes.ts';
-import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
 import { Webhook } from '../../../health/webhook.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';

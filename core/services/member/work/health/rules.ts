@@ -13,7 +13,7 @@ import type { ErrorView } from '../../../../operations/shapes.ts';
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import { type Calendar, isOffAt, type Timetable } from '../../../../sharing/listings/calendar.ts';
 import type { Confirmation } from '../../../../sharing/listings/share-rules.ts';
-import { transientErrors } from '../../../../sharing/service-ports.ts';
+import { transientErrors } from '../../../../sharing/messages/service-ports.ts';
 import { expectedPeriods, hasLasted, isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
 
 /** The result of a health check. Without `sinceMs`, the state counts from when it was first seen. */

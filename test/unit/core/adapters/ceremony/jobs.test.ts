@@ -36,7 +36,7 @@ import { jsonOf } from '../../../../../core/adapters/proving/blinding.ts';
 import { singleThreadedCurve } from '../../../../../core/adapters/proving/snarkjs-prover.ts';
 import { fromHex, toHex } from '../../../../../core/base/bytes.ts';
 import { proofShape } from '../../../../../core/proofs/proof.ts';
-import { type PublicFile, publicFiles } from '../../../../../core/sharing/public-files.ts';
+import { type PublicFile, publicFiles } from '../../../../../core/sharing/network/public-files.ts';
 import { tinyWitness, writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
 
 type Change = (sections: Map<number, Uint8Array>) => unknown;

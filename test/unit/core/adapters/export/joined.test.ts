@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { exportJoined } from '../../../../../core/adapters/export/export-table.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { type ExportFormat, exportFormats } from '../../../../../core/dataset/table/exported.ts';
-import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
+import type { RequirementSlot } from '../../../../../core/proofs/conditions/requirement.ts';
 import { sellerNames } from '../../../../../core/services/member/history/trades/request-export.ts';
 import { exportedCells } from '../../../../kit/tables/exported-cells.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';

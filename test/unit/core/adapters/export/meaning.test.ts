@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { type ExportTarget, exportTable } from '../../../../../core/adapters/export/export-table.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ExportFormat } from '../../../../../core/dataset/table/exported.ts';
-import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
+import type { RequirementSlot } from '../../../../../core/proofs/conditions/requirement.ts';
 import { exportedCells } from '../../../../kit/tables/exported-cells.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
+import { ChainProvider } from '../../../../../core/adapters/chain/connection/ethers-provider.ts';
 import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificates/certificate-authority.ts';
 import { probeCertificate } from '../../../../../core/adapters/http/certificates/certificate-probe.ts';
 import { pseudonymSigner, signRequest } from '../../../../../core/adapters/http/request-signature.ts';

@@ -9,7 +9,7 @@ import { systemClock } from '../../../../../core/adapters/system/system-clock.ts
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { responseTimeout } from '../../../../../core/adapters/system/timeout.ts';
 import { say } from '../../../../../core/base/sentence.ts';
-import { resultsOf } from '../../../../../core/sharing/service-ports.ts';
+import { resultsOf } from '../../../../../core/sharing/messages/service-ports.ts';
 
 /** The connection's own timeout is longer than the test's, so a test fails if it waits for a silent host. */
 async function hostThat(listener: RequestListener, timeoutMs = 3_600_000): Promise<ServiceConnection> {

@@ -12,7 +12,7 @@ import { concatBytes, toHex } from '../../../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
 import { nativeCurves, setNativeCurves } from '../../../../../core/crypto/native-curves.ts';
 import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../../../../core/crypto/request-key.ts';
-import { AccountKey, signDigest, signerOfDigest } from '../../../../../core/sharing/signatures.ts';
+import { AccountKey, signDigest, signerOfDigest } from '../../../../../core/sharing/chain/signatures.ts';
 
 const bytes32 = fc.uint8Array({ minLength: 32, maxLength: 32 });
 

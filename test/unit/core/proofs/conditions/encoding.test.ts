@@ -9,7 +9,7 @@ import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { columnMappingHash, columnMappingOf, readPublishedMapping } from '../../../../../core/proofs/conditions/column-mapping.ts';
 import { encodeSlots, readPublishedRequirement, requirementHash, UnusableClaim } from '../../../../../core/proofs/conditions/encoding.ts';
-import { parseRequirement, type Requirement, type RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
+import { parseRequirement, type Requirement, type RequirementSlot } from '../../../../../core/proofs/conditions/requirement.ts';
 
 interface Vectors {
   readonly table: { readonly columns: readonly (Column & { readonly cells: unknown })[] };

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { matcherOf, matchOf } from '../../../../../core/proofs/conditions/matching.ts';
 import { withAskedUnits } from '../../../../../core/proofs/conditions/missing-units.ts';
+import type { RequirementSlot } from '../../../../../core/proofs/conditions/requirement.ts';
 import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';
-import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
 import { tableOf } from '../../../../kit/tables/small-table.ts';
 
 const column = (title: string, unit: string, greatest: bigint) =>

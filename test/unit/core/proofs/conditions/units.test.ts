@@ -4,9 +4,9 @@ import { english } from '../../../../../core/base/sentence.ts';
 import { askedUnit, misreadUnit } from '../../../../../core/proofs/conditions/asked-unit.ts';
 import { columnsAsked } from '../../../../../core/proofs/conditions/columns-asked.ts';
 import { matchOf } from '../../../../../core/proofs/conditions/matching.ts';
+import type { Requirement, RequirementSlot } from '../../../../../core/proofs/conditions/requirement.ts';
 import { isMet, type KnownColumn, tryColumns } from '../../../../../core/proofs/conditions/trial.ts';
 import { unitDoubt } from '../../../../../core/proofs/conditions/unit-doubt.ts';
-import type { Requirement, RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
 
 const slot = (asks: string, unit: string, atMost = '1000'): RequirementSlot => ({
   asks,

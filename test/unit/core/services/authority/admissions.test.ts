@@ -7,9 +7,9 @@ import type { RunningService } from '../../../../../core/adapters/http/server/ht
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { AdmissionStore } from '../../../../../core/services/authority/pkg/admission-store.ts';
-import type { Admission } from '../../../../../core/sharing/admission.ts';
-import { admissionKeyOf, proveAdmission } from '../../../../../core/sharing/admission-proof.ts';
-import { entityRolesAll } from '../../../../../core/sharing/chain-reader.ts';
+import { entityRolesAll } from '../../../../../core/sharing/chain/chain-reader.ts';
+import type { Admission } from '../../../../../core/sharing/membership/admission.ts';
+import { admissionKeyOf, proveAdmission } from '../../../../../core/sharing/membership/admission-proof.ts';
 import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 import { codeOf, createWorld, freshKeySigner, type World } from '../../../../kit/services/services-scene.ts';
 

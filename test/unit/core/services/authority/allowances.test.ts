@@ -9,8 +9,8 @@ import {
   SWEEP_MS,
   TURN_MS,
 } from '../../../../../core/services/authority/allowances.ts';
-import type { CoinTransfer, TransactionSender } from '../../../../../core/sharing/chain.ts';
-import { Outbox } from '../../../../../core/sharing/outbox.ts';
+import type { CoinTransfer, TransactionSender } from '../../../../../core/sharing/chain/chain.ts';
+import { Outbox } from '../../../../../core/sharing/workflows/outbox.ts';
 import { freshPseudonym, MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hexOf = (number: number, bytes: number) => toHex(toBigEndian(BigInt(number), bytes));

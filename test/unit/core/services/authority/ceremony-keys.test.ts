@@ -11,7 +11,7 @@ import * as compute from '../../../../../core/adapters/ceremony/ceremony.ts';
 import { type JobName, jobs } from '../../../../../core/adapters/ceremony/jobs.ts';
 import { chainSection } from '../../../../../core/adapters/ceremony/powers-file.ts';
 import { readSections, sectionOf, writeSections } from '../../../../../core/adapters/ceremony/section-file.ts';
-import { nameEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { nameEffect } from '../../../../../core/adapters/chain/contracts/call-effects.ts';
 import type { CeremonyClient } from '../../../../../core/adapters/http/clients/ceremony.ts';
 import type { ArtifactFile } from '../../../../../core/adapters/proving/artifact-files.ts';
 import { constraintsOf } from '../../../../../core/adapters/proving/circuit-artifacts.ts';
@@ -30,10 +30,17 @@ import { ceremonySources } from '../../../../../core/services/ceremony/hosts.ts'
 import { marketWithKeys } from '../../../../../core/services/ceremony/market.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
 import { measureCeremonyFile } from '../../../../../core/services/operator/ceremony.ts';
-import { type Ceremony, type CeremonyFile, type Contributor, digestOf, type Hosted, keysId } from '../../../../../core/sharing/ceremony.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import {
+  type Ceremony,
+  type CeremonyFile,
+  type Contributor,
+  digestOf,
+  type Hosted,
+  keysId,
+} from '../../../../../core/sharing/network/ceremony.ts';
+import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
+import { type PublicFile, publicFiles } from '../../../../../core/sharing/network/public-files.ts';
 import { sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
-import { type PublicFile, publicFiles } from '../../../../../core/sharing/public-files.ts';
 import { writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
 import { writeAsPublic } from '../../../../kit/crypto/tiny-ceremony.ts';
 import { foundedState, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';

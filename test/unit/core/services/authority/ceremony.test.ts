@@ -1,18 +1,18 @@
 /** Which proving keys a node signs, and what a ceremony's plan covers. */
 import { describe, expect, test } from 'vitest';
-import { nameEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { nameEffect } from '../../../../../core/adapters/chain/contracts/call-effects.ts';
 import { english, say } from '../../../../../core/base/sentence.ts';
 import type { CeremonyHost } from '../../../../../core/services/authority/ceremony/host.ts';
 import { requireCheckedKeys } from '../../../../../core/services/authority/ceremony/policy.ts';
 import { proposedKeysCheck } from '../../../../../core/services/authority/ceremony/proposed-keys.ts';
 import { signPiece } from '../../../../../core/sharing/authorities/changes/document.ts';
-import { type Contributor, contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { type Contributor, contributionCode, contributorName, digestOf } from '../../../../../core/sharing/network/ceremony.ts';
+import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import { ceremonyStep, contributorNameOf, fulfilsPlan, type NodeState } from '../../../../../core/sharing/nodes/ceremony.ts';
 import { type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { describePlan } from '../../../../../core/sharing/nodes/plan-words.ts';
+import { describePlan } from '../../../../../core/sharing/nodes/plan-text.ts';
 import { foundedState, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const companies = ['Alder', 'Birch', 'Cedar'].map((name) => paperCompany(name));

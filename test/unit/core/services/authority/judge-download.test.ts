@@ -9,7 +9,7 @@ import { pseudonymSigner } from '../../../../../core/adapters/http/request-signa
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/services/authority/judge/judge.ts';
-import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import type { TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
 import {
   askOnChain,

@@ -6,8 +6,8 @@ import type { AuthorityContext } from '../../../../../core/services/authority/co
 import { PkgNames } from '../../../../../core/services/authority/pkg/names.ts';
 import { Applications, newApplication } from '../../../../../core/services/authority/pkg/state.ts';
 import { countNames } from '../../../../../core/sharing/authorities/member-lists.ts';
-import { nameDigest } from '../../../../../core/sharing/confirmed-name.ts';
-import type { NameDecision, NameRequest } from '../../../../../core/sharing/name-messages.ts';
+import { nameDigest } from '../../../../../core/sharing/membership/confirmed-name.ts';
+import type { NameDecision, NameRequest } from '../../../../../core/sharing/membership/name-messages.ts';
 import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
 import {
   codeOf,

@@ -13,8 +13,8 @@ import { formatIdentity } from '../../../../../core/crypto/identity.ts';
 import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
 import { decodePublicParameters } from '../../../../../core/crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../../../../core/crypto/scheme-hashes.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import { contractDomain } from '../../../../../core/sharing/enrolment.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
+import { contractDomain } from '../../../../../core/sharing/membership/enrolment.ts';
 import { firstPkg } from '../../../../kit/services/pkg-network.ts';
 import {
   codeOf,

@@ -1,6 +1,6 @@
 /** Birch's authority, on a chain whose state the test sets. Alder proposes that Elm succeeds Dogwood. */
 import { describe, expect, it } from 'vitest';
-import { nameEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { nameEffect } from '../../../../../core/adapters/chain/contracts/call-effects.ts';
 import { Approvals } from '../../../../../core/services/authority/approvals.ts';
 import type { AuthorityContext } from '../../../../../core/services/authority/context.ts';
 import { checkPlan } from '../../../../../core/services/authority/plans/consents.ts';
@@ -11,7 +11,7 @@ import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/ca
 import { signPiece } from '../../../../../core/sharing/authorities/changes/document.ts';
 import { contentWithList } from '../../../../../core/sharing/authorities/changes/list.ts';
 import type { AuthoritiesState } from '../../../../../core/sharing/authorities/reader.ts';
-import { networkFileHash, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { networkFileHash, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import { lastSecondOf, type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import type { PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';

@@ -1,6 +1,6 @@
 /** Birch's authority receives proposals for payments from Alder. */
 import { expect, it, vi } from 'vitest';
-import { paymentEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { paymentEffect } from '../../../../../core/adapters/chain/contracts/call-effects.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { Approvals } from '../../../../../core/services/authority/approvals.ts';
 import { ChangeHandler, outcomeOf } from '../../../../../core/services/authority/changes/handler.ts';
@@ -14,7 +14,7 @@ import { StartingSignatures } from '../../../../../core/services/authority/start
 import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
-import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { foundedState, paperCompany } from '../../../../kit/nodes/plan-scene.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 

@@ -1,6 +1,6 @@
 /** Birch's authority decides when to sign starting coins. Three of the four companies are a majority, and their responses are scripted. */
 import { expect, it, vi } from 'vitest';
-import { paymentEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { paymentEffect } from '../../../../../core/adapters/chain/contracts/call-effects.ts';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
@@ -12,7 +12,7 @@ import { StartingSignatures } from '../../../../../core/services/authority/start
 import { describeProposalForOperator } from '../../../../../core/services/operator/proposals.ts';
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
-import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { repeated } from '../../../../kit/networks/network-file.ts';
 import { foundedState, paperCompany } from '../../../../kit/nodes/plan-scene.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';

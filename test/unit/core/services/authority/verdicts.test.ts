@@ -9,7 +9,7 @@ import type { AuthorityContext } from '../../../../../core/services/authority/co
 import { Signatures } from '../../../../../core/services/authority/signatures.ts';
 import { Verdicts, verdictCall } from '../../../../../core/services/authority/verdicts.ts';
 import { type AuthoritiesCall, signCall } from '../../../../../core/sharing/authorities/calls.ts';
-import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 import { ChangeScene, type Company } from '../../../../kit/services/change-scene.ts';

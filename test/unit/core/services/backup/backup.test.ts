@@ -30,7 +30,7 @@ import { Encoder } from '../../../../../core/base/codec.ts';
 import { encodeFileHeader, FileSealer } from '../../../../../core/crypto/file-stream.ts';
 import { openDocument, sealDocument } from '../../../../../core/crypto/sealed-document.ts';
 import { rehearseBackup, restoreBackup, saveBackup } from '../../../../../core/services/backup/backup.ts';
-import { signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { operatorKey, paperNetwork } from '../../../../kit/networks/network-file.ts';
 import { shownMode } from '../../../../kit/runner/file-mode.ts';
 

@@ -9,10 +9,10 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
-import type { OpenHome } from '../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../core/services/member/home/open-home.ts';
 import { ceremonyState, contribute } from '../../../../../core/services/member/membership/network/ceremony-contribution.ts';
-import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
-import type { DocumentFamily, StoredDocument } from '../../../../../core/sharing/documents.ts';
+import type { DocumentFamily, StoredDocument } from '../../../../../core/sharing/documents/documents.ts';
+import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/network/ceremony.ts';
 
 vi.mock('../../../../../core/services/ceremony/hosts.ts');
 vi.mock('../../../../../core/services/ceremony/first-keys.ts');

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { Turn } from '../../../../../core/services/ceremony/turn.ts';
-import { TURN_MS } from '../../../../../core/sharing/ceremony.ts';
+import { TURN_MS } from '../../../../../core/sharing/network/ceremony.ts';
 
 let nowMs: number;
 let turn: Turn;

@@ -10,7 +10,7 @@ import { backUpIfDue, setSchedule } from '../../../../../core/services/backup/sc
 import { noteShare } from '../../../../../core/services/company/backup-notes.ts';
 import { endSchedule, scheduleView } from '../../../../../core/services/company/backup-schedule.ts';
 import { backupState } from '../../../../../core/services/company/backup-state.ts';
-import { signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { operatorKey, paperNetwork } from '../../../../kit/networks/network-file.ts';
 import { cheapCost } from '../../../../kit/runner/cheap-passphrase.ts';
 

@@ -1,7 +1,7 @@
 /** Tests the check of a bucket or a chain. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { probe } from '../../../../../core/services/health/readiness.ts';
-import { readinessSchema } from '../../../../../core/sharing/readiness.ts';
+import { readinessSchema } from '../../../../../core/sharing/messages/readiness.ts';
 
 test('a probe keeps its result for a while', async () => {
   let nowMs = 0;

@@ -1,6 +1,6 @@
 /** Tests what an operator is told about the companies, and about switching a node off. */
 import { expect, test } from 'vitest';
-import type { ValidatorStatus } from '../../../../../core/adapters/chain/validator-client.ts';
+import type { ValidatorStatus } from '../../../../../core/adapters/chain/validators/validator-client.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { release } from '../../../../../core/base/release.ts';
 import { english } from '../../../../../core/base/sentence.ts';
@@ -13,10 +13,10 @@ import { outsideReachOf } from '../../../../../core/services/health/reach.ts';
 import { switchOffAdvice } from '../../../../../core/services/health/switch-off.ts';
 import { verdictOf } from '../../../../../core/services/health/verdict.ts';
 import { surveyOf } from '../../../../../core/services/network/validator-survey.ts';
-import type { CopyStatus } from '../../../../../core/sharing/copies.ts';
-import type { Network } from '../../../../../core/sharing/network-file.ts';
+import type { CopyStatus } from '../../../../../core/sharing/messages/copies.ts';
+import type { ServiceBlocker } from '../../../../../core/sharing/messages/readiness.ts';
+import type { Network } from '../../../../../core/sharing/network/network-file.ts';
 import { storageLayout, validatorLayout } from '../../../../../core/sharing/nodes/layout.ts';
-import type { ServiceBlocker } from '../../../../../core/sharing/readiness.ts';
 import { readProjectFile } from '../../../../tidy/project.ts';
 
 const complete: CopyStatus = { serial: 3, missing: 0, damaged: 0, unread: [] };

@@ -14,7 +14,7 @@ import type { KeyIssuer } from '../../../../../core/services/authority/key-issue
 import type { Signatures } from '../../../../../core/services/authority/signatures.ts';
 import { serviceChainReader } from '../../../../../core/services/hosting/service-chain.ts';
 import { rounds } from '../../../../../core/sharing/authorities/changes/document.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
 import type { SaleState, TradeOffer } from '../../../../../core/sharing/trade/market.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 import { ChangeScene } from '../../../../kit/services/change-scene.ts';

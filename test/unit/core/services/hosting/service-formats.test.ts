@@ -10,7 +10,7 @@ import {
   isFragmentSignedBy,
   isReceiptSignedBy,
   uploadIdOf,
-} from '../../../../../core/sharing/proxy-messages.ts';
+} from '../../../../../core/sharing/messages/proxy-messages.ts';
 
 const seed = new Uint8Array(32).fill(1);
 const key = requestKeyFrom(seed);

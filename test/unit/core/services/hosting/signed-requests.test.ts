@@ -9,7 +9,7 @@ import { systemClock } from '../../../../../core/adapters/system/system-clock.ts
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 interface Sent {

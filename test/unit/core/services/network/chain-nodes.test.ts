@@ -7,8 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { nextAgreement, nextNodes, requireServingNodes } from '../../../../../core/services/network/chain-nodes.ts';
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
-import { describeChainNodeChange } from '../../../../../core/sharing/authorities/call-words.ts';
-import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { describeChainNodeChange } from '../../../../../core/sharing/authorities/call-text.ts';
+import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const a = 'https://a.example';

@@ -8,11 +8,11 @@ import { issueCertificate, makeAuthority } from '../../../../../core/adapters/ht
 import { readCertificate, type ServiceCertificate } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
 import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
-import { convert } from '../../../../../core/cli/json-conversion.ts';
-import { jsonPlans } from '../../../../../core/cli/json-fields.ts';
+import { convert } from '../../../../../core/cli/json/json-conversion.ts';
+import { jsonPlans } from '../../../../../core/cli/json/json-fields.ts';
 import { connectionTestFields } from '../../../../../core/cli/member/connection-test.ts';
 import { testConnection } from '../../../../../core/services/network/connection-test.ts';
-import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 import { firewallBefore } from '../../../../kit/networks/firewall.ts';
 import { operatorKey, tradeNetwork } from '../../../../kit/networks/network-file.ts';

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
-import { type Network, readNetworkFile, type SignedNetwork, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { keepsContracts, mayReplace, signSplit } from '../../../../../core/sharing/network-succession.ts';
+import { type Network, readNetworkFile, type SignedNetwork, signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
+import { keepsContracts, mayReplace, signSplit } from '../../../../../core/sharing/network/network-succession.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const text = signNetworkFile(paperNetwork, operatorKey);

@@ -1,7 +1,7 @@
 /** Tests the survey, which combines the status reports of the validators into the operator's overview. */
 
 import { describe, expect, test } from 'vitest';
-import type { ReportedFault, ValidatorStatus } from '../../../../../core/adapters/chain/validator-client.ts';
+import type { ReportedFault, ValidatorStatus } from '../../../../../core/adapters/chain/validators/validator-client.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { lagMax } from '../../../../../core/ledger/limits.ts';
 import { type AskedValidator, surveyOf, withGenesisKeys } from '../../../../../core/services/network/validator-survey.ts';

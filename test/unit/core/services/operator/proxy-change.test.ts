@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { nextProxies, type ProxyChange } from '../../../../../core/services/operator/changes/proxies.ts';
-import type { SignedNetwork } from '../../../../../core/sharing/network-file.ts';
-import { firstProxies, retiredProxies } from '../../../../../core/sharing/network-proxies.ts';
-import { mayReplace } from '../../../../../core/sharing/network-succession.ts';
+import type { SignedNetwork } from '../../../../../core/sharing/network/network-file.ts';
+import { firstProxies, retiredProxies } from '../../../../../core/sharing/network/network-proxies.ts';
+import { mayReplace } from '../../../../../core/sharing/network/network-succession.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const signer = repeated('0a', 32);

@@ -9,8 +9,8 @@ import { statementCsv, statementView } from '../../../../../core/operations/stat
 import { statementPage } from '../../../../../core/operations/statement-page.ts';
 import { settlementSheet, totalsSheet } from '../../../../../core/operations/statement-sheets.ts';
 import { Settlement } from '../../../../../core/services/operator/settlement.ts';
-import type { Rates } from '../../../../../core/sharing/rates.ts';
-import type { TradePayment } from '../../../../../core/sharing/settlement.ts';
+import type { Rates } from '../../../../../core/sharing/accounting/rates.ts';
+import type { TradePayment } from '../../../../../core/sharing/accounting/settlement.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hex = (digit: string, bytes = 20): Hex => `0x${digit.repeat(2 * bytes)}`;

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { createQueue } from '../../../../../core/base/task-queue.ts';
 import { StartingCoins } from '../../../../../core/services/operator/starting-coins.ts';
-import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
+import type { ApplicationState } from '../../../../../core/sharing/messages/pkg-messages.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hex = (bytes: number): Hex => `0x${'11'.repeat(bytes)}`;

@@ -10,9 +10,9 @@ import { systemRandom } from '../../../../../core/adapters/system/system-random.
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { previewHash } from '../../../../../core/dataset/table/preview.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/sharing/copies.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
 import { type Listing, listingIdOf, sealForLink, signListing } from '../../../../../core/sharing/listings/listing.ts';
+import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/sharing/messages/copies.ts';
 import { serializeListing, signEntry } from '../../../../../core/sharing/trade/catalogue.ts';
 import { termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
 import { copyScene } from '../../../../kit/services/copy-scene.ts';

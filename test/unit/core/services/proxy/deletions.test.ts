@@ -8,8 +8,8 @@ import { systemRandom } from '../../../../../core/adapters/system/system-random.
 import { fromHex, utf8 } from '../../../../../core/base/bytes.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { ProxyShares } from '../../../../../core/services/proxy/shares.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
+import type { TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import { serializeListing, signEntry } from '../../../../../core/sharing/trade/catalogue.ts';
 import { deletionMark } from '../../../../../core/sharing/trade/deletion.ts';
 import {

@@ -9,8 +9,8 @@ import { sealBox } from '../../../../../core/crypto/message-box.ts';
 import { open } from '../../../../../core/crypto/re-encryption.ts';
 import { decodeFragment, decodeGrant, decodeHeader, encodeGrant, encodeProxyShare } from '../../../../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../../../../core/crypto/scheme-hashes.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import { isReceiptSignedBy, proxyShareLabel } from '../../../../../core/sharing/proxy-messages.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
+import { isReceiptSignedBy, proxyShareLabel } from '../../../../../core/sharing/messages/proxy-messages.ts';
 import {
   codeOf,
   createTrade,

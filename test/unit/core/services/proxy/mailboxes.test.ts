@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
 import {
   addressOf,
   type Letter,

@@ -24,8 +24,8 @@ import { confirmClock } from '../../../../../core/services/hosting/clock-jumps.t
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { ProxyShares } from '../../../../../core/services/proxy/shares.ts';
 import { systemWorld } from '../../../../../core/services/scheduler/service-scheduler.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
+import type { TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import type { SaleState } from '../../../../../core/sharing/trade/market.ts';
 import { isReceiptOf } from '../../../../../core/sharing/trade/messages.ts';
 import { PREVIEW_BOX_BYTES_MAX } from '../../../../../core/sharing/trade/preview-claim.ts';

@@ -9,8 +9,8 @@ import { pseudonymSigner, type RequestSigner, signRequest } from '../../../../..
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import type { PseudonymKeys } from '../../../../../core/crypto/key-derivation.ts';
-import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import { uploadIdOf } from '../../../../../core/sharing/proxy-messages.ts';
+import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
+import { uploadIdOf } from '../../../../../core/sharing/messages/proxy-messages.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 describe('ciphertext transfers', () => {

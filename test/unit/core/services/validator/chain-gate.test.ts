@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { requireValidatorsInNodes } from '../../../../../core/services/operator/changes/closing.ts';
 import { ChainGate } from '../../../../../core/services/validator/chain-gate.ts';
-import { chainToken, TOKEN_MS_MAX } from '../../../../../core/sharing/chain-access.ts';
+import { chainToken, TOKEN_MS_MAX } from '../../../../../core/sharing/chain/chain-access.ts';
 import { networkNodeOf } from '../../../../../core/sharing/nodes/card.ts';
 import { foundedState, type PaperCompany, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';
 

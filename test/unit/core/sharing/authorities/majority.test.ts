@@ -10,8 +10,8 @@ import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
 import { jointStatus } from '../../../../../core/sharing/authorities/joint-status.ts';
 import { judgesOf, judgingStartSeconds } from '../../../../../core/sharing/authorities/judges.ts';
 import { noMajority, panelOf } from '../../../../../core/sharing/authorities/panel.ts';
-import type { Network } from '../../../../../core/sharing/network-file.ts';
-import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
+import type { ApplicationState } from '../../../../../core/sharing/messages/pkg-messages.ts';
+import type { Network } from '../../../../../core/sharing/network/network-file.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 

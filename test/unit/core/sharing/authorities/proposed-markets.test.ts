@@ -1,10 +1,10 @@
 /** Tests that an operator who proposes a market cannot mislead the other operators about that market. */
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { describeMarketChange } from '../../../../../core/sharing/authorities/call-words.ts';
+import { describeMarketChange } from '../../../../../core/sharing/authorities/call-text.ts';
 import { type FoundingProposal, matchesFounding } from '../../../../../core/sharing/authorities/founding-file.ts';
-import { noContract } from '../../../../../core/sharing/chain.ts';
-import type { Network, TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { noContract } from '../../../../../core/sharing/chain/chain.ts';
+import type { Network, TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 
 test.each(['account', 'messageKey'])('an operator sees the new %s of a storage node if the proposal changes that value', (field) => {

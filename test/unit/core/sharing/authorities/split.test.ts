@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { english, say } from '../../../../../core/base/sentence.ts';
 import { requireJudgeStays } from '../../../../../core/sharing/authorities/split.ts';
-import type { ChainReader } from '../../../../../core/sharing/chain-reader.ts';
-import type { AuthorityCard, Network } from '../../../../../core/sharing/network-file.ts';
+import type { ChainReader } from '../../../../../core/sharing/chain/chain-reader.ts';
+import type { AuthorityCard, Network } from '../../../../../core/sharing/network/network-file.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
 
 const members = [...'ABC'].map((name) => ({ name, account: `0x${name}` }) as AuthorityCard);

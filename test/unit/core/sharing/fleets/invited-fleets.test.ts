@@ -25,10 +25,10 @@ import {
 import { MACHINE_FEEDS_MAX } from '../../../../../core/sharing/fleets/limits.ts';
 import { suggestMatching } from '../../../../../core/sharing/fleets/matching.ts';
 import { adoptLetter, bind, isShutOut, listingRefusal, machineSlotRefusal } from '../../../../../core/sharing/fleets/rules.ts';
-import { readJoiningFile } from '../../../../../core/sharing/joining-file.ts';
 import { readInvitation } from '../../../../../core/sharing/listings/invitation.ts';
 import type { Listing } from '../../../../../core/sharing/listings/listing.ts';
 import type { Template } from '../../../../../core/sharing/listings/template.ts';
+import { readJoiningFile } from '../../../../../core/sharing/membership/joining-file.ts';
 import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('invited fleets');

@@ -15,7 +15,7 @@ import {
   shareKey,
   signMandate,
 } from '../../../../../core/sharing/listings/share-rules.ts';
-import { isSameCode } from '../../../../../core/sharing/signer-code.ts';
+import { isSameCode } from '../../../../../core/sharing/network/signer-code.ts';
 import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('shares');

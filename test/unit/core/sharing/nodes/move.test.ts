@@ -1,8 +1,8 @@
 /** Tests the nodes of a network file, and how a move changes the file. */
 import { expect, it } from 'vitest';
-import { issuerAt, unpinnedEndpoints } from '../../../../../core/sharing/network-certificates.ts';
-import { type NetworkNode, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { keepsContracts } from '../../../../../core/sharing/network-succession.ts';
+import { issuerAt, unpinnedEndpoints } from '../../../../../core/sharing/network/network-certificates.ts';
+import { type NetworkNode, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
+import { keepsContracts } from '../../../../../core/sharing/network/network-succession.ts';
 import { movedContent } from '../../../../../core/sharing/nodes/move.ts';
 import { operatorKey, repeated, tradeNetwork } from '../../../../kit/networks/network-file.ts';
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { readNetworkFile } from '../../../../../core/sharing/network/network-file.ts';
 import type { NodeCard } from '../../../../../core/sharing/nodes/card.ts';
 import { requireFittingFounders } from '../../../../../core/sharing/nodes/founding.ts';
 import { planCode, planId } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, locksOutOlderMembers, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep, type PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { describePlan } from '../../../../../core/sharing/nodes/plan-words.ts';
+import { describePlan } from '../../../../../core/sharing/nodes/plan-text.ts';
 import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const alder = paperCompany('Alder');

@@ -1,6 +1,6 @@
 /** Tests that a dataset has either many buyers or one exclusive buyer, even if the dataset is offered on several markets. */
 import { expect, test } from 'vitest';
-import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import type { TradeMarket } from '../../../../../core/sharing/network/network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
 import { type Markets, requireFreeElsewhere } from '../../../../../core/sharing/trade/markets.ts';
 

@@ -5,7 +5,7 @@ import { utf8 } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { columnMappingOf } from '../../../../../core/proofs/conditions/column-mapping.ts';
-import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../../../../core/proofs/conditions/words.ts';
+import { PUBLISHED_JSON_BYTES_MAX, type Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
 import { offerNotes } from '../../../../../core/sharing/trade/offer-notes.ts';
 import { statedPrice } from '../../../../../core/sharing/trade/stated-price.ts';
 import { concealedIn, listedIn, roundingOf } from '../../../../../core/sharing/trade/stated-rounding.ts';

@@ -1,7 +1,7 @@
 /** Tests the request form. The form either converts an input exactly, or refuses it and shows an error next to the input's field. */
 import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
-import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
+import type { Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
 import { contract } from '../../../../../electron/ipc-contract.ts';
 import { decimalMarkOf } from '../../../../../renderer/features/my-requests/decimal-input.ts';
 import {

@@ -9,7 +9,7 @@ import { IndexStore } from '../../../../../../core/adapters/chain/index/index-st
 import { decodeRow, encodeRow } from '../../../../../../core/adapters/chain/index/row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from '../../../../../../core/adapters/chain/index/shared-texts.ts';
 import { toHex } from '../../../../../../core/base/bytes.ts';
-import { monthlyStatements, spanOfMonth, type TradePayment } from '../../../../../../core/sharing/settlement.ts';
+import { monthlyStatements, spanOfMonth, type TradePayment } from '../../../../../../core/sharing/accounting/settlement.ts';
 import { feedEvents, feedNetwork, feedOwner } from '../../../../../kit/feeds/feed-events.ts';
 
 /** All hours of January, and two days of February. */

@@ -6,7 +6,7 @@ import type { IndexTables } from '../../../../../../core/adapters/chain/index/in
 import { archiveOf } from '../../../../../../core/adapters/home/archive.ts';
 import { splitOffers } from '../../../../../../core/services/member/buying/purchases/archived-offers.ts';
 import { monthlyCosts } from '../../../../../../core/services/member/buying/subscriptions/monthly-costs.ts';
-import type { OfferFilter } from '../../../../../../core/sharing/chain-index.ts';
+import type { OfferFilter } from '../../../../../../core/sharing/chain/chain-index.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../../core/sharing/listings/feed-books.ts';
 
 const facts = { requestId: '0x01', subscriptionId: '0x04', owner: '0x02', buyer: '0x03', price: 5n } as const;

@@ -14,7 +14,7 @@ import type { Subscription } from '../../../../../../core/services/member/buying
 import { VersionWatch } from '../../../../../../core/services/member/buying/subscriptions/version-watch.ts';
 import type { CatalogueSources } from '../../../../../../core/services/member/home/storage-nodes.ts';
 import { readVersionNumbers, versionNumbersAt } from '../../../../../../core/services/member/market/catalogue/read-version-numbers.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
 import type { TaskOptions } from '../../../../../../core/services/scheduler/task.ts';
 import type { Calendar } from '../../../../../../core/sharing/listings/calendar.ts';
 import { deliveryOf } from '../../../../../../core/sharing/listings/delivery.ts';

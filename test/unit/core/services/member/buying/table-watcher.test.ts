@@ -7,7 +7,7 @@ import { type GrowingTarget, machineKey, periodFileName } from '../../../../../.
 import { systemClock } from '../../../../../../core/adapters/system/system-clock.ts';
 import type { SubscriptionRecord } from '../../../../../../core/services/member/buying/subscriptions/record.ts';
 import { TableWatcher } from '../../../../../../core/services/member/buying/subscriptions/table-watcher.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 import { deliver, FIRST, machineOf, maintain, targetAt } from '../../../../../kit/tables/delivered-tables.ts';
 

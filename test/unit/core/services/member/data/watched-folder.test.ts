@@ -21,10 +21,10 @@ import { overlapFinder } from '../../../../../../core/services/member/data/datas
 import { importTable } from '../../../../../../core/services/member/data/datasets/tables.ts';
 import { attachTerms, termsOfDataset } from '../../../../../../core/services/member/data/terms-of-use.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../../core/services/member/data/watched-folder/watched-folder.ts';
-import type { OpenHome } from '../../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../../core/services/member/home/open-home.ts';
 import { beginDeletion } from '../../../../../../core/services/member/selling/deletion/delete-dataset.ts';
-import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
-import { recordReader } from '../../../../../../core/sharing/documents.ts';
+import { datasetDocument } from '../../../../../../core/sharing/datasets/dataset-record.ts';
+import { recordReader } from '../../../../../../core/sharing/documents/documents.ts';
 import { testKeys } from '../../../../../kit/crypto/folder-keys.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 import { workbookOf, zipOf } from '../../../../../kit/tables/zip.ts';

@@ -1,7 +1,7 @@
 /** Tests the list of steps that are not recorded yet. */
 import { expect, test } from 'vitest';
 import { outboxList } from '../../../../../../core/services/member/history/activity/outbox.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
 
 test('says what each sent transaction is about', async () => {
   const kinds = {

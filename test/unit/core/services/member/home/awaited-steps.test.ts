@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { awaitedSteps } from '../../../../../../core/services/member/home/awaited-steps.ts';
-import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../../../core/sharing/datasets/dataset-record.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { requirementDocument } from '../../../../../../core/version-1/requirement-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';

@@ -14,7 +14,7 @@ import { verdictCall } from '../../../../../../core/services/authority/verdicts.
 import { signatureResponseSchema } from '../../../../../../core/sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, orderedSignatures, signCall } from '../../../../../../core/sharing/authorities/calls.ts';
 import { type KeyPurpose, keyPartLabel } from '../../../../../../core/sharing/authorities/key-part-messages.ts';
-import { contractDomain, enrolmentTypes, type SignedEnrolment } from '../../../../../../core/sharing/enrolment.ts';
+import { contractDomain, enrolmentTypes, type SignedEnrolment } from '../../../../../../core/sharing/membership/enrolment.ts';
 import type { TradeOffer } from '../../../../../../core/sharing/trade/market.ts';
 import { type Company, type PanelScene, startPanel } from '../../../../../kit/services/panel-scene.ts';
 import { askOnChain, DAY, type RecordedDataset, recordDataset, setOffer } from '../../../../../kit/services/sale-scene.ts';

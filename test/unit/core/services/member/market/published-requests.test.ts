@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { AppError } from '../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
-import type { OpenHome } from '../../../../../../core/services/member/home/participant.ts';
+import type { OpenHome } from '../../../../../../core/services/member/home/open-home.ts';
 import { requirePublishedRequest } from '../../../../../../core/services/member/market/requests/published-requests.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';

@@ -9,7 +9,7 @@ import { type Hex, toBigEndian, toHex } from '../../../../../../core/base/bytes.
 import { licences, TERMS_LENGTH_MAX } from '../../../../../../core/base/licences.ts';
 import { readEntries } from '../../../../../../core/services/member/market/catalogue/read-entries.ts';
 import type { ProxyConfig } from '../../../../../../core/services/proxy/proxy.ts';
-import { entityRoles } from '../../../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../../../core/sharing/chain/chain-reader.ts';
 import {
   type Entry,
   type Listing,

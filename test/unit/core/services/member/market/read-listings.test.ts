@@ -5,7 +5,7 @@ import { systemRandom } from '../../../../../../core/adapters/system/system-rand
 import { type Hex, toBigEndian, toHex } from '../../../../../../core/base/bytes.ts';
 import { newestCopies, newestListings } from '../../../../../../core/services/member/market/catalogue/read-listings.ts';
 import type { ProxyConfig } from '../../../../../../core/services/proxy/proxy.ts';
-import { entityRoles } from '../../../../../../core/sharing/chain-reader.ts';
+import { entityRoles } from '../../../../../../core/sharing/chain/chain-reader.ts';
 import { onlyAddsChart } from '../../../../../../core/sharing/listings/later-chart.ts';
 import {
   type Listing,

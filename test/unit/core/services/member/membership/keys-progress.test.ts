@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { say } from '../../../../../../core/base/sentence.ts';
 import { networkHandlers } from '../../../../../../core/services/member/membership/network/handlers.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
-import type { CeremonyWatch } from '../../../../../../core/sharing/ceremony.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
+import type { CeremonyWatch } from '../../../../../../core/sharing/network/ceremony.ts';
 
 test('reports the progress while the check runs, and none after it has failed', async () => {
   const detail = say`Checking phase 1`;

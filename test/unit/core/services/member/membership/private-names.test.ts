@@ -10,7 +10,7 @@ import {
   saveSenderName,
   saveTypedName,
 } from '../../../../../../core/services/member/membership/names/private-names.ts';
-import { recordReader } from '../../../../../../core/sharing/documents.ts';
+import { recordReader } from '../../../../../../core/sharing/documents/documents.ts';
 import type { Share } from '../../../../../../core/sharing/listings/share-rules.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 

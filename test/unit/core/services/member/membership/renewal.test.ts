@@ -4,7 +4,7 @@ import { AppError } from '../../../../../../core/base/app-error.ts';
 import { say } from '../../../../../../core/base/sentence.ts';
 import { notRenewed } from '../../../../../../core/services/member/home/membership-errors.ts';
 import { renewIfDue } from '../../../../../../core/services/member/membership/identity/renewal.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
 
 test('notifies once of a wrong clock, and again when the membership has ended', async () => {
   const endSeconds = 100;

@@ -2,11 +2,11 @@
 
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { watchChain } from '../../../../../../core/services/member/program/chain-watch.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
-import type { DocumentFamily } from '../../../../../../core/sharing/documents.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
+import type { DocumentFamily } from '../../../../../../core/sharing/documents/documents.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 
-vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ fetchNewerNetwork: async () => false }));
+vi.mock('../../../../../../core/services/member/home/home-opening.ts', () => ({ fetchNewerNetwork: async () => false }));
 vi.mock('../../../../../../core/services/member/program/trade-notices.ts', () => ({
   Notices: class {
     poll = async () => undefined;

@@ -2,9 +2,9 @@
 import { expect, test, vi } from 'vitest';
 import { resumeJob } from '../../../../../../core/services/member/program/job-steps.ts';
 import { Agenda } from '../../../../../../core/services/member/work/agenda/agenda.ts';
-import type { MemberContext } from '../../../../../../core/services/member/work/member.ts';
-import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
-import type { StoredDocument } from '../../../../../../core/sharing/documents.ts';
+import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
+import { datasetDocument } from '../../../../../../core/sharing/datasets/dataset-record.ts';
+import type { StoredDocument } from '../../../../../../core/sharing/documents/documents.ts';
 import { saleDocument } from '../../../../../../core/sharing/trade/offer-workflow.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';

@@ -4,7 +4,7 @@ import { openProgram } from '../../../../../../core/services/member/program/prog
 import { ReopeningProgram } from '../../../../../../core/services/member/program/reopening-program.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => undefined }));
-vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ unlockMemberHome: vi.fn() }));
+vi.mock('../../../../../../core/services/member/home/home-opening.ts', () => ({ unlockMemberHome: vi.fn() }));
 vi.mock('../../../../../../core/services/member/recovery/restore/restore.ts', () => ({}));
 vi.mock('../../../../../../core/services/member/program/program.ts', () => ({ openProgram: vi.fn() }));
 

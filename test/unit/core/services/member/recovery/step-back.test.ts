@@ -10,7 +10,7 @@ import { tradeRequestId } from '../../../../../../core/proofs/conditions/identif
 import type { LocalHome } from '../../../../../../core/services/member/home/ports.ts';
 import type { Comparison } from '../../../../../../core/services/member/recovery/reconciliation/report.ts';
 import { stepBackTrades } from '../../../../../../core/services/member/recovery/reconciliation/step-back.ts';
-import { type Documents, recordReader } from '../../../../../../core/sharing/documents.ts';
+import { type Documents, recordReader } from '../../../../../../core/sharing/documents/documents.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'step-back-'));

@@ -11,7 +11,7 @@ import {
   nextList,
   requireOnlyListChanged,
 } from '../../../../../../core/sharing/authorities/changes/list.ts';
-import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../../core/sharing/network-file.ts';
+import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../../core/sharing/network/network-file.ts';
 import { operatorKey } from '../../../../../kit/networks/network-file.ts';
 import { ChangeScene } from '../../../../../kit/services/change-scene.ts';
 

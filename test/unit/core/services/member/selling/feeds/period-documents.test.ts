@@ -3,8 +3,8 @@ import type { Hex } from '../../../../../../../core/base/bytes.ts';
 import { otherDatasetIds } from '../../../../../../../core/services/member/home/period-names.ts';
 import { PeriodDocuments } from '../../../../../../../core/services/member/selling/feeds/period-documents.ts';
 import { type ClosedPeriod, periodDocument } from '../../../../../../../core/services/member/selling/feeds/records.ts';
-import { datasetDocument } from '../../../../../../../core/sharing/dataset-record.ts';
-import { recordReader } from '../../../../../../../core/sharing/documents.ts';
+import { datasetDocument } from '../../../../../../../core/sharing/datasets/dataset-record.ts';
+import { recordReader } from '../../../../../../../core/sharing/documents/documents.ts';
 import { MemoryDocuments } from '../../../../../../kit/services/services-scene.ts';
 
 const HOUR_MS = 3_600_000;

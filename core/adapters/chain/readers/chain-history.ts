@@ -1,0 +1,98 @@
+/**
+ * Reads what a pseudonym (one of a member's accounts) has done on the chain: its requests, datasets, offers and purchases. A member needs
+ * this history to rebuild a lost home folder. "Version 1" and "version 2" refer to the older and the current market contract.
+ */
+
+import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { withChainErrors } from '../contracts/contract-events.ts';
+import type { ChainIndex } from '../index/chain-index.ts';
+import type { StoredEvent } from '../index/final-events.ts';
+
+/** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. A direct call to one of our contracts is far smaller. */
+const CALLDATA_BYTES_MAX = 64 * 1024;
+
+/** A published requirement of version 1. */
+export interface Publication {
+  readonly requestId: Hex;
+  /** In wei. */
+  readonly escrow: bigint;
+  readonly blockNumber: number;
+}
+
+export interface RecordedDataset {
+  readonly datasetId: Hex;
+  /** The recording time that the owner stated, in Unix seconds. */
+  readonly recordedAt: number;
+  readonly blockNumber: number;
+  readonly transactionHash: Hex;
+}
+
+/** A published request of version 2. */
+export interface PublishedRequest {
+  readonly requestId: Hex;
+  readonly blockNumber: number;
+  readonly transactionHash: Hex;
+}
+
+/** Lists a pseudonym's actions in final blocks, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
+export interface ChainHistory {
+  publications(publisher: Hex): Promise<Publication[]>;
+  records(owner: Hex, afterBlock?: number): Promise<RecordedDataset[]>;
+  record(datasetId: Hex): Promise<RecordedDataset | undefined>;
+  offersMade(owner: Hex): Promise<bigint[]>;
+  /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
+  acceptances(consumer: Hex): Promise<bigint[]>;
+  /** The next two methods read the markets of version 2. */
+  requests(buyer: Hex): Promise<PublishedRequest[]>;
+  bought(buyer: Hex): Promise<bigint[]>;
+  /**
+   * Searches a transaction's calldata for 32 consecutive bytes for which `fits` returns true. Returns null if there are no such bytes.
+   * Callers use this to recover the salt from which a dataset id or request id was derived. The chain has that salt only in the calldata.
+   */
+  saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
+}
+
+export function createChainHistory(index: ChainIndex): ChainHistory {
+  /** Returns the events in which `field` is the account. The index also links an account to the events of its trading partners. */
+  const own = async <Name extends StoredEvent['event']>(name: Name, field: string, account: Hex, afterBlock?: number) =>
+    (await index.read((tables) => tables.named(name, account, afterBlock))).filter(({ args }) => Reflect.get(args, field) === account);
+  // An id can occur in several events, because an unsold offer can be made again.
+  const offerIds = (events: readonly { args: { offerId: bigint } }[]) => [...new Set(events.map(({ args }) => args.offerId))];
+  const recorded = async (events: readonly Extract<StoredEvent, { event: 'DataRecorded' }>[]) =>
+    (await index.withTransactions(events)).map(({ args, block, transactionHash }) => ({
+      datasetId: args.datasetId,
+      recordedAt: Number(args.recordedAt),
+      blockNumber: block.number,
+      transactionHash,
+    }));
+
+  return {
+    publications: async (publisher) =>
+      (await own('RequirementPublished', 'publisher', publisher)).map(({ args: { requestId, escrow }, block }) => ({
+        requestId,
+        escrow,
+        blockNumber: block.number,
+      })),
+    records: async (owner, afterBlock) => recorded(await own('DataRecorded', 'owner', owner, afterBlock)),
+    record: async (datasetId) => (await recorded(await own('DataRecorded', 'datasetId', datasetId)))[0],
+    offersMade: async (owner) => offerIds(await own('OfferMade', 'owner', owner)),
+    acceptances: async (consumer) => offerIds(await own('OfferAccepted', 'consumer', consumer)),
+    requests: async (buyer) =>
+      (await index.withTransactions(await own('Published', 'buyer', buyer))).map(({ args, block, transactionHash }) => ({
+        requestId: args.requestId,
+        blockNumber: block.number,
+        transactionHash,
+      })),
+    bought: async (buyer) => offerIds(await own('Bought', 'buyer', buyer)),
+    saltIn: withChainErrors(async (transactionHash, fits) => {
+      const transaction = await index.provider.getTransaction(transactionHash);
+      const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);
+      // Try every offset. If another contract relayed the call, the salt can be anywhere in the calldata.
+      for (let offset = 4; offset + 32 <= calldata.length; offset++) {
+        const salt = toHex(calldata.subarray(offset, offset + 32));
+        if (fits(salt)) return salt;
+      }
+      return null;
+    }),
+  };
+}

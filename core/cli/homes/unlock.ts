@@ -1,0 +1,122 @@
+/**
+ * Reads a command's passphrase, and gives the command access to the encrypted home. Only one process can have a home open.
+ * So if `vouchsafe run` is running on that home, the command works through that process. Otherwise the command opens the home itself.
+ */
+
+import type { FolderKeys } from '../../adapters/datasets/home-folders.ts';
+import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { english, type Sentence } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { RunningHome } from '../../services/member/program/run/client.ts';
+import type { Call } from '../../services/member/work/member-context.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
+import { argumentInvalid } from '../input/arguments.ts';
+import { passphraseFileVariable } from '../input/shared-options.ts';
+import { invocation } from '../invocation.ts';
+import { printError, warn } from '../output/output.ts';
+import { withStaleWarning } from '../output/stale-index.ts';
+import { showSealing } from './sealing-progress.ts';
+
+export interface PassphraseOptions {
+  readonly passphraseFd?: string;
+  readonly passphraseFile?: string;
+}
+
+export interface HomeOptions extends PassphraseOptions {
+  readonly home: string;
+}
+
+/** Returns the passphrase of an existing home as a `DocumentLock`. The passphrase is read only once per command. */
+export async function lockOf(options: PassphraseOptions): Promise<DocumentLock> {
+  const current = invocation();
+  current.passphrase ??= readPassphrase(passphraseSource(options, 'Passphrase: '));
+  return { passphrase: await current.passphrase };
+}
+
+/** Reads the passphrase for a new home, and returns it as a `DocumentLock`. */
+export async function newLockOf(options: PassphraseOptions, prompt: string): Promise<DocumentLock> {
+  const current = invocation();
+  current.passphrase ??= readNewPassphrase(passphraseSource(options, prompt));
+  return { passphrase: await current.passphrase };
+}
+
+function passphraseSource({ passphraseFd, passphraseFile }: PassphraseOptions, prompt: string): PassphraseRequest {
+  // We read this environment variable ourselves.
+  // If the option parser (Commander) read it, the parser would report a conflict with `--passphrase-fd`.
+  const variable = process.env[passphraseFileVariable];
+  return secretFrom(passphraseFd, '--passphrase-fd', prompt, passphraseFile ?? variable);
+}
+
+/** Selects the source of a secret: a file descriptor, a file or a prompt. One descriptor can supply several secrets, one per line. */
+export function secretFrom(fd: string | undefined, option: string, prompt: string, file?: string): PassphraseRequest {
+  if (fd === undefined) return file === undefined ? { prompt } : { file };
+  if (!/^\d{1,4}$/.test(fd)) throw argumentInvalid(`${option} takes the number of a file descriptor`);
+  return { fd: Number(fd) };
+}
+
+/**
+ * If a `vouchsafe run` process has the home open, calls `served` with a connection to that process.
+ * Otherwise calls `alone`, which must open the home itself.
+ */
+export async function servedOrAlone<Result>(
+  options: HomeOptions,
+  served: (running: RunningHome) => Promise<Result>,
+  alone: (lock: DocumentLock) => Promise<Result>,
+): Promise<Result> {
+  const lock = await lockOf(options);
+  const { reachRunning } = await import('../../services/member/program/run/client.ts');
+  const running = await reachRunning(options.home, lock, (warning) => (typeof warning === 'string' ? warn(warning) : printError(warning)));
+  return running === null ? alone(lock) : served(running).finally(running.close);
+}
+
+/** Runs `work` on a home's documents, without loading the chain and proof modules. */
+export function withDocuments<Result>(
+  options: HomeOptions,
+  work: (documents: Documents, keys: FolderKeys) => Promise<Result>,
+): Promise<Result> {
+  return servedOrAlone(
+    options,
+    ({ documents, folderKey }) => work(documents, folderKey),
+    async (lock) => {
+      const { HomeStore } = await import('../../adapters/home/home-store.ts');
+      const { datasetIdsIn, readHome } = await import('../../services/member/home/person-home.ts');
+      const { otherDatasetIds } = await import('../../services/member/home/period-names.ts');
+      const { settleFolders } = await import('../../adapters/datasets/home-folders.ts');
+      const { sealFolders } = await import('../../adapters/datasets/folder-sealing.ts');
+      const store = await HomeStore.open(options.home, lock);
+      try {
+        const { documents } = await readHome(store);
+        await settleFolders(options.home, await datasetIdsIn(documents));
+        await sealFolders(
+          options.home,
+          store.folderKey,
+          { onSealing: showSealing, onNotSealed: printError },
+          await otherDatasetIds(documents),
+        );
+        return await work(documents, store.folderKey);
+      } finally {
+        await store.close();
+      }
+    },
+  );
+}
+
+/** Runs `work` with a function that calls the member's operations, such as `offer.list`, on the home in `options`. */
+export function withMember<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
+  return servedOrAlone(
+    options,
+    async (running) => {
+      await running.prepare();
+      return work(withStaleWarning(running.call));
+    },
+    (lock) => withOwnProgram(options.home, lock, work),
+  );
+}
+
+/** Opens the home's program for one command, and always closes it. */
+async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (call: Call) => Promise<Result>): Promise<Result> {
+  const { withCommandProgram } = await import('../../services/member/program/command-program.ts');
+  const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
+  const config = { home, lock, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
+  return withCommandProgram(config, { warn, onError: printError }, (call) => work(withStaleWarning(call)));
+}

@@ -1,0 +1,27 @@
+/**
+ * Converts a member's roles, owner and buyer, between their three forms: bit masks, names in JSON, and the names that users type and read.
+ * JSON and code call the buyer's role `consumer`.
+ */
+
+import { type RoleName, roleName } from '../../operations/shapes.ts';
+import { entityRoles } from '../../sharing/chain/chain-reader.ts';
+import { argumentInvalid } from './arguments.ts';
+
+/** Returns the names of the roles in a bit mask. */
+export function namesOfRoles(roles: number): string[] {
+  return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
+}
+
+/** Formats roles for display. */
+export function rolesText(roles: number): string {
+  return namesOfRoles(roles).join('+') || 'no role';
+}
+
+/** Parses a role that the user has typed. */
+export function roleArgument(name: string): RoleName {
+  const role = roleName.safeParse(name === 'buyer' ? 'consumer' : name).data;
+  if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are owner and buyer`);
+  return role;
+}
+
+export const roleLabel = (role: RoleName) => (role === 'consumer' ? 'buyer' : role);

@@ -1,0 +1,459 @@
+/** Tests importing data: the preview, folders and large files. The app streams a large file, and the window must stay responsive. */
+
+import { once } from 'node:events';
+import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { workbookOf, zipOf } from '../../kit/tables/zip.ts';
+import { alertOf } from '../kit/alert.ts';
+import { newFolder, picture, type RunningApp, remove } from '../kit/app.ts';
+import { ask, until } from '../kit/bridge.ts';
+import { drop } from '../kit/drop.ts';
+import { launchSample } from '../kit/sample-app.ts';
+import { chooseFile, willChoose } from '../kit/system-dialogs.ts';
+import { checkWindow } from '../kit/window-checks.ts';
+
+const dropData = 'Drop files or a folder here';
+let running: RunningApp;
+const folder = newFolder();
+beforeAll(async () => {
+  running = await launchSample();
+  running.window.setDefaultTimeout(30_000);
+});
+afterAll(async () => {
+  await running.close();
+  remove(folder);
+});
+
+/** Opens the import screen with no file selected. */
+async function openImport(): Promise<void> {
+  await running.window.evaluate(() => {
+    location.hash = '#/datasets/import';
+  });
+  const other = running.window.getByRole('button', { name: 'Other files', exact: true });
+  const zone = running.window.getByText(dropData).first();
+  await zone.or(other).first().waitFor();
+  if (await other.isVisible()) await other.click();
+  await zone.waitFor();
+}
+
+function openTab(name: string): Promise<void> {
+  return running.window.getByRole('tab', { name }).click();
+}
+
+/** Writes a file with one pump reading every ten minutes. If `more` returns a text for a row, that text replaces the row. */
+function pumpFile(name: string, more: (row: number) => string | undefined = () => undefined): string {
+  const rows = Array.from({ length: 500 }, (_, row) => {
+    const time = new Date(Date.UTC(2026, 0, 1, 0, 10 * row)).toISOString().slice(0, 16).replace('T', ' ');
+    return (
+      more(row) ?? `${time},${(20 + 5 * Math.sin(row / 40)).toFixed(2)},${row % 9 === 0 ? '' : row * 3},${row % 50 < 40 ? 'on' : 'off'}`
+    );
+  });
+  const path = join(folder, name);
+  writeFileSync(path, `Pump 7\ntime,temperature (°C),flow,state\n${rows.join('\n')}\n`);
+  return path;
+}
+
+test('the preview shows the first rows, the rows with problems, and statistics for each column', async () => {
+  const { window } = running;
+  await openImport();
+  await drop(
+    window,
+    dropData,
+    pumpFile('pump.csv', (row) =>
+      row === 300 ? '2026-01-03 02:00,see note 4,900,on' : row === 400 ? 'power cut,20.5,1200,off' : undefined,
+    ),
+  );
+  await openTab('Preview');
+  const rows = window.getByRole('region', { name: 'Rows of the file' });
+  await rows.getByRole('row', { name: /^303 .*Does not fit see note 4/ }).waitFor();
+  await rows.getByRole('row', { name: /^403 Does not fit power cut/ }).waitFor();
+  expect(await checkWindow(running, 'import-preview')).toEqual([]);
+  await openTab('Columns');
+  await window
+    .getByRole('row', { name: /flow Number/ })
+    .getByText('749.257')
+    .waitFor();
+  expect(await checkWindow(running, 'import-file')).toEqual([]);
+  await window.getByRole('button', { name: /"see note 4" stand for a missing number/ }).click();
+  await window.getByRole('option', { name: 'missing' }).click();
+  await window.getByRole('row', { name: /^temperature .*Number/ }).waitFor();
+});
+
+test('the import asks about a doubtful unit and an outlier, and states what it rounds', async () => {
+  const { window } = running;
+  const path = join(folder, 'doubts.csv');
+  const rows = Array.from({ length: 40 }, (_, row) => `2026-01-01 00:${10 + row},${row === 20 ? '-1.8e17' : 859 + row / 100},${row},2.5`);
+  writeFileSync(path, `time,Energy (kWh),Volume (Mm3),Pressure (psi)\n${rows.join('\n')}\n`);
+  const choose = async (question: RegExp, option: string) => {
+    await window.getByRole('button', { name: question }).click();
+    await window.getByRole('option', { name: option, exact: true }).click();
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByText('This unit has several meanings, so it is not converted. Type one of: hm³, mm³.').waitFor();
+  await choose(/"Mm3" of "Volume \(Mm3\)" has several meanings/, 'million m³');
+  await choose(/in "Energy \(kWh\)" a reading/, 'a reading');
+  const loss = window.getByText(/rounded to the nearest 100000000: 859 becomes 0/);
+  await loss.waitFor();
+  await window.getByRole('textbox', { name: 'Unit of Pressure (psi)' }).fill('bar');
+  await window.getByText('The file says psi. The numbers stay as they are.').waitFor();
+  expect(await checkWindow(running, 'import-doubts')).toEqual([]);
+  await loss.scrollIntoViewIfNeeded();
+  await picture(running.app, 'import-losses');
+  await choose(/in "Energy \(kWh\)" a reading/, 'missing');
+  await loss.waitFor({ state: 'detached' });
+  await window.getByRole('button', { name: 'Import 40 rows' }).click();
+  await window.getByText(/is imported: 40 rows/).waitFor();
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
+  expect(dataset).toMatchObject({ misreadUnits: [], columns: [{}, { unit: 'kW.h', scale: 2 }, { unit: 'hm3' }, { unit: 'bar' }] });
+});
+
+test('the import uses the sheet, cell range, time column, sensor column and column type that the user chose', async () => {
+  const { window } = running;
+  const sheet = (...lines: string[]) =>
+    lines
+      .map(
+        (line) =>
+          `<row>${line
+            .split(',')
+            .map((cell) => `<c t="str"><v>${cell}</v></c>`)
+            .join('')}</row>`,
+      )
+      .join('');
+  const path = join(folder, 'plant.xlsx');
+  const pumps = sheet('when,pump,flow (m3/h)', '1767225600,north,1.5', '1767225600,south,7', '1767229200,north,9');
+  writeFileSync(path, workbookOf({ Notes: sheet('a,b', ...new Array<string>(20).fill('1,2')), Pumps: pumps }));
+  const choose = async (field: RegExp, option: string) => {
+    await window.getByRole('button', { name: field }).click();
+    await window.getByRole('option', { name: option, exact: true }).click();
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await choose(/Sheet$/, 'Pumps');
+  await window.getByRole('button', { name: 'Import 3 rows' }).waitFor();
+  await openTab('How the file was read');
+  await window.getByText('Change how the file is read').click();
+  await window.getByRole('textbox', { name: 'Range' }).fill('A1:C3');
+  await window.keyboard.press('Enter');
+  const start = window.getByRole('button', { name: 'Import 2 rows' });
+  await start.waitFor();
+  await choose(/Column with the time$/, 'pump');
+  expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/do not form a time/);
+  expect(await start.isDisabled()).toBe(true);
+  await choose(/Column with the time$/, 'when');
+  await choose(/Column with the sensor$/, 'pump');
+  expect(await checkWindow(running, 'import-options')).toEqual([]);
+  await openTab('Columns');
+  await window.getByRole('row', { name: /^south .*Number/ }).waitFor();
+  await choose(/Type of south/, 'Text');
+  await window.getByRole('row', { name: /^south .*Text/ }).waitFor();
+  await picture(running.app, 'import-kinds');
+  await start.click();
+  await window.getByRole('heading', { name: 'plant', exact: true }).waitFor();
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
+  expect(dataset).toMatchObject({ rows: 1, columns: [{ type: 'time' }, { name: 'north', unit: 'm3/h' }, { name: 'south', type: 'text' }] });
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'Remove the preset' }).click();
+});
+
+test("a folder's files are imported in turn, and files with the same columns reuse the settings", async () => {
+  const { window } = running;
+  const names = ['tank 2.csv', 'tank 10.csv', 'notes.md', 'sub/tank 11.csv'];
+  mkdirSync(join(folder, 'tanks', 'sub'), { recursive: true });
+  for (const name of names) writeFileSync(join(folder, 'tanks', name), 'time,level\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
+  await openImport();
+  await drop(window, dropData, join(folder, 'tanks'));
+  await window.getByRole('heading', { name: 'Import 3 files' }).waitFor();
+  await window.getByRole('button', { name: 'Import each by itself' }).click();
+  await window.getByRole('heading', { name: 'Import tank 2.csv' }).waitFor();
+  await window.getByText('2 more files follow.').waitFor();
+  await window.getByRole('button', { name: /written with the month first or the day first/ }).click();
+  await window.getByRole('option', { name: 'day first' }).click();
+  await window.getByRole('textbox', { name: 'Unit of level' }).fill('m');
+  await openTab('Preset');
+  await window.getByRole('textbox', { name: 'Name of the preset' }).fill('Tanks');
+  await window.getByRole('button', { name: 'Import 2 rows' }).click();
+  await window.getByRole('heading', { name: 'Import tank 10.csv' }).waitFor();
+  await window.getByText('The file is read like “Tanks”.').waitFor();
+  expect(await checkWindow(running, 'import-preset')).toEqual([]);
+  await window.getByRole('button', { name: 'Import 2 rows' }).click();
+  await window.getByRole('heading', { name: 'Import tank 11.csv' }).waitFor();
+  await window.getByRole('button', { name: 'Other files' }).click();
+  const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
+  expect(columns).toMatchObject([{ type: 'time' }, { name: 'level', unit: 'm' }]);
+  const { rows: imported } = await ask(window, 'viewer.rows', {
+    subject: { kind: 'dataset', id: datasetId },
+    from: null,
+    to: null,
+    offset: 0,
+    count: 1,
+  });
+  expect(imported[0]?.[0]).toContain('2026-04-03');
+
+  await drop(window, dropData, join(folder, 'tanks', 'tank 2.csv'));
+  await window.getByText('Read this file like “Tanks”?').waitFor();
+  await window.getByRole('button', { name: 'Remove the preset' }).click();
+  await window.getByText('Read this file like “Tanks”?').waitFor({ state: 'detached' });
+  expect((await ask(window, 'preset.list', {})).map(({ name }) => name)).not.toContain('Tanks');
+});
+
+test('columns with equal names are told apart and renamed, and the preset repeats that', async () => {
+  const { window } = running;
+  const path = join(folder, 'inverter.csv');
+  const others = Array.from({ length: 12 }, (_, index) => `Voltage of string ${index + 1} (V)`);
+  const lines = [0, 1, 2].map((row) => [`2026-01-01T0${row}:00Z`, 10 + row, 20 + row, 30 + row, ...others.map(() => 1230.25 + row)].join());
+  writeFileSync(path, [['time', 'Power', 'Power', 'Power', ...others].join(), ...lines].join('\n'));
+  const start = window.getByRole('button', { name: 'Import 3 rows' });
+  const imported = async () => {
+    await start.click();
+    await window.getByRole('heading', { name: 'inverter', exact: true }).waitFor();
+    const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
+    const { rows } = await ask(window, 'viewer.rows', {
+      subject: { kind: 'dataset', id: datasetId },
+      from: null,
+      to: null,
+      offset: 0,
+      count: 1,
+    });
+    return [columns.map(({ name }) => name), rows[0]?.slice(1)];
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'None', exact: true }).click();
+  await window.getByText('Choose at least one column.').waitFor();
+  for (const number of [2, 4]) await window.getByText(`Power, column ${number}`, { exact: true }).click();
+  await window.getByRole('button', { name: 'Rename Power, column 4' }).click();
+  const field = window.getByRole('textbox', { name: 'New name of Power, column 4' });
+  await field.fill('time');
+  await window.getByText('Another column has this name.').waitFor();
+  expect(await start.isDisabled()).toBe(true);
+  expect(await checkWindow(running, 'import-equal-names')).toEqual([]);
+  await field.fill('Power west');
+  await field.press('Enter');
+  await window.getByText('In the file: Power, column 4').waitFor();
+  const expected = [
+    ['time', 'Power', 'Power west'],
+    ['10', '30'],
+  ];
+  expect(await imported()).toEqual(expected);
+
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'Read it like that' }).click();
+  await window.getByText('In the file: Power, column 4').waitFor();
+  expect(await imported()).toEqual(expected);
+});
+
+test('files with the same columns become one dataset', async () => {
+  const { window } = running;
+  const days = ['day 1.csv', 'day 2.csv'].map((name, day) => {
+    const path = join(folder, name);
+    writeFileSync(path, `time,depth\n2026-01-0${day + 1} 00:00,1.5\n2026-01-0${day + 1} 12:00,2.5\n`);
+    return path;
+  });
+  await openImport();
+  await drop(window, dropData, ...days.toReversed());
+  await window.getByRole('heading', { name: 'Import 2 files' }).waitFor();
+  await window.getByRole('button', { name: 'Import 4 rows' }).waitFor();
+  expect(await checkWindow(running, 'import-together')).toEqual([]);
+  await window.getByRole('button', { name: 'Import 4 rows' }).click();
+  await window.getByRole('heading', { name: 'day 1' }).waitFor();
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
+  expect(dataset).toMatchObject({ rows: 4, fileName: 'day 1 (2 files).zip' });
+  await openImport();
+  writeFileSync(join(folder, 'other.csv'), 'time,speed\n2026-02-01 00:00,1\n');
+  await drop(window, dropData, days[0] as string, join(folder, 'other.csv'));
+  expect(await alertOf(window, 'DATASET_COLUMNS_DIFFER')).toMatch(/has no column/);
+  await window.getByRole('button', { name: 'Import each by itself' }).click();
+  await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
+});
+
+test('new files in a watched folder are imported and recorded, but only while the app is unlocked', async () => {
+  const { app, window } = running;
+  const watched = join(folder, 'measured');
+  mkdirSync(watched);
+  const write = (name: string, text = 'time,pressure\n2026-01-01 00:00,1.5\n2026-01-01 00:10,1.6\n') =>
+    writeFileSync(join(watched, name), text);
+  write('january.csv');
+  const { token } = await chooseFile(app, window, 'data', join(watched, 'january.csv'));
+  const settings = { columns: null, answers: { units: { pressure: { unit: 'bar' } } }, savePreset: { name: 'Pressure' } };
+  await ask(window, 'dataset.import', { file: token, name: 'January', pseudonymIndex: 0, ...settings });
+
+  await window.evaluate(() => {
+    location.hash = '#/datasets/watched';
+  });
+  await willChoose(app, watched);
+  await window.getByRole('button', { name: 'Choose a folder' }).click();
+  await window.getByRole('heading', { name: watched }).waitFor();
+  await ask(window, 'watch.change', { quietSeconds: 1 });
+  const february = 'time,pressure\n2026-02-01 00:00,1.7\n2026-02-01 00:10,1.8\n';
+  write('february.csv', february);
+  write('notes.csv', 'a,b\n1,2\n');
+  write('picture.csv', '\0\0\0');
+  const entry = (name: string, state: string) =>
+    window.getByRole('listitem').filter({ hasText: name }).getByText(state).waitFor({ timeout: 120_000 });
+  await entry('february.csv', 'Imported');
+  await entry('notes.csv', 'Waits for a preset');
+  await entry('picture.csv', 'Not imported');
+  expect(await checkWindow(running, 'watched-folder')).toEqual([]);
+
+  await ask(window, 'lock.lock', {});
+  await window.getByText('New files in watched folders are imported after you unlock.').waitFor();
+  write('march.csv', 'time,pressure\n2026-03-01 00:00,1.9\n2026-03-01 00:10,2.0\n');
+  await window.getByRole('button', { name: 'Unlock' }).click();
+  await entry('march.csv', 'Imported');
+  await entry('march.csv', 'The file arrived while Vouchsafe was locked or closed.');
+  await until(
+    'the records of both files',
+    () => ask(window, 'dataset.list', {}),
+    (all) => ['february', 'march'].every((name) => all.items.some((dataset) => dataset.name === name && dataset.state === 'ready')),
+    300_000,
+  );
+
+  write('february.csv', `${february}2026-02-01 00:20,1.7\n`);
+  write('march.csv', 'time,pressure\n2026-03-02 00:00,2.1\n2026-03-02 00:10,Error\n2026-03-02 00:20,2.2\n');
+  await entry('february.csv', 'This file has rows that the dataset "february" has too.');
+  await entry('march.csv', 'Does "Error" stand for a missing number?');
+  expect(await checkWindow(running, 'watched-waiting')).toEqual([]);
+  await window.getByRole('navigation').getByRole('link', { name: 'Home' }).click();
+  await window.getByText('4 files are not imported.').waitFor();
+  await picture(app, 'watched-home');
+  await window.getByRole('link', { name: 'See why' }).click();
+  await window.getByRole('button', { name: 'Import by hand: february.csv' }).click();
+  await window.getByRole('button', { name: 'Import 3 rows' }).click();
+  await window.getByRole('button', { name: 'Close details' }).click();
+  await window.getByRole('link', { name: 'Watched folder' }).click();
+  await entry('february.csv', 'The dataset “february” has some of the same rows.');
+  await window.getByRole('button', { name: 'Tasks' }).click();
+  await window.getByRole('complementary').getByText('Import from the watched folder').first().waitFor();
+  expect(await checkWindow(running, 'watched-tasks')).toEqual([]);
+  await window.getByRole('button', { name: 'Stop watching' }).click();
+  await window.getByText('No folder is watched').waitFor();
+});
+
+test('an archive with one file for each tag raises questions about the files and a quality code', async () => {
+  const { window } = running;
+  const path = join(folder, 'tags.zip');
+  const tag = (value: number) =>
+    `time,Value,Quality\n${[192, 24, 7, 192].map((code, row) => `2026-03-16 08:0${row},${value + row},${code}\n`).join('')}`;
+  writeFileSync(path, zipOf({ 'TI101.csv': tag(70), 'PI102.csv': tag(2) }));
+  const choose = async (question: RegExp, option: RegExp) => {
+    await window.getByRole('button', { name: question }).click();
+    await window.getByRole('option', { name: option }).click();
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByText('The file marks 2 values as bad').waitFor();
+  expect(await checkWindow(running, 'import-tags')).toEqual([]);
+  await choose(/What does "7"/, /^bad, so/);
+  await window.getByText('The file marks 4 values as bad').waitFor();
+  await choose(/What does "7"/, /^good/);
+  await window.getByText('The file marks 2 values as bad').waitFor();
+  await choose(/cover the same time/, /^a correction/);
+  await window.getByRole('button', { name: 'Import 4 rows' }).waitFor();
+  await choose(/cover the same time/, /^other sensors/);
+  await window.getByRole('row', { name: /^TI101 .*Number/ }).waitFor();
+  await window.getByRole('button', { name: 'Import 8 rows' }).click();
+  await window.getByText(/tags.* is imported: 4 rows/).waitFor();
+});
+
+test('ten million rows are read in bounded memory, while the window stays responsive', async () => {
+  const { window } = running;
+  const path = await rows('large.csv', 10_000_000, 'reading\n', (row) => `${row % 1000}\n`);
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('progressbar').first().waitFor();
+  let questions = 0;
+  let largestKilobytes = 0;
+  await until(
+    'the preview of ten million rows',
+    async () => {
+      // Check that other calls are still answered, and measure the memory use.
+      await ask(window, 'dataset.list', {});
+      questions++;
+      largestKilobytes = Math.max(largestKilobytes, await memoryKilobytes());
+      return window.getByText('10,000,000').first().isVisible();
+    },
+    (isThere) => isThere,
+    850_000,
+  );
+  process.stdout.write(`ten million rows: ${questions} calls were answered meanwhile; the largest process used ${largestKilobytes} kB\n`);
+  await picture(running.app, 'ten-million-rows');
+  expect(questions).toBeGreaterThan(3);
+  expect(largestKilobytes).toBeLessThan(1_500_000);
+  rmSync(path);
+});
+
+test('a long preview and a long import can be cancelled, and leave nothing behind', async () => {
+  const { window } = running;
+  const before = (await ask(window, 'dataset.list', {})).total;
+  const path = await rows('cancelled.csv', 3_000_000, 'reading\n', (row) => `${row % 1000}\n`);
+  const cancel = window.getByRole('button', { name: 'Cancel', exact: true });
+  await openImport();
+  await drop(window, dropData, path);
+  await cancel.click();
+  await window
+    .getByRole('main')
+    .getByRole('status')
+    .filter({ hasText: /cancelled/ })
+    .waitFor();
+  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
+  await window.getByRole('button', { name: 'Try again' }).click();
+  await window.getByRole('button', { name: 'Import 3,000,000 rows' }).click({ timeout: 180_000 });
+  await window.getByRole('progressbar', { name: /Importing cancelled/ }).waitFor();
+  await cancel.click();
+  await window
+    .getByRole('main')
+    .getByRole('status')
+    .filter({ hasText: /cancelled/ })
+    .waitFor();
+  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
+  expect((await ask(window, 'dataset.list', {})).items).toHaveLength(before);
+  const left = readdirSync(join(running.userData, 'profiles'), { recursive: true }).filter((entry) => String(entry).includes('.import'));
+  expect(left).toEqual([]);
+  await openImport();
+  await window.getByRole('button', { name: 'Use the sample data' }).click();
+  await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).waitFor();
+  rmSync(path);
+});
+
+/** Writes a large file in chunks. */
+async function rows(name: string, count: number, head: string, row: (at: number) => string): Promise<string> {
+  const path = join(folder, name);
+  const stream = createWriteStream(path);
+  stream.write(head);
+  const piece = 1_000_000;
+  for (let from = 0; from < count; from += piece) {
+    let text = '';
+    for (let at = from; at < Math.min(count, from + piece); at++) text += row(at);
+    if (!stream.write(text)) await once(stream, 'drain');
+  }
+  stream.end();
+  await once(stream, 'close');
+  return path;
+}
+
+/** Returns the physical memory (working set) that the app's largest process uses. */
+function memoryKilobytes(): Promise<number> {
+  return running.app.evaluate(({ app }) => Math.max(...app.getAppMetrics().map(({ memory }) => memory.workingSetSize)));
+}
+
+test('a long list of datasets has pages, and the search covers all of them', async () => {
+  const { app, window } = running;
+  const path = join(folder, 'day.csv');
+  writeFileSync(path, 'time,depth\n2026-01-01 00:00,1.5\n');
+  const { token } = await chooseFile(app, window, 'data', path);
+  for (let day = 1; day <= 51; day++)
+    await ask(window, 'dataset.import', { file: token, name: `Shift ${day}.`, columns: null, pseudonymIndex: 0 });
+  await window.evaluate(() => {
+    location.hash = '#/datasets';
+  });
+  await window.getByText('Shift 51.', { exact: true }).first().waitFor();
+  await window.getByRole('button', { name: 'Next page' }).click();
+  await window.getByRole('row', { name: /Shift 1\./ }).waitFor();
+  expect(await checkWindow(running, 'datasets-paged')).toEqual([]);
+  await window.getByRole('searchbox').fill('shift 27.');
+  await window.getByRole('row', { name: /Shift 27\./ }).waitFor();
+});

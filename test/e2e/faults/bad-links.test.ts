@@ -1,0 +1,180 @@
+/**
+ * Tests deep links (vouchsafe:// URLs) and a second instance of the app.
+ * The app must not lose a link, and must ask the user before it follows a link.
+ */
+import { generateKeyPairSync } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { alertOf } from '../kit/alert.ts';
+import { launch, picture, type RunningApp, startBare } from '../kit/app.ts';
+import { ask, until } from '../kit/bridge.ts';
+import { drop } from '../kit/drop.ts';
+import { readMessageBoxes } from '../kit/message-boxes.ts';
+import { publishRequirement, type Sample, trySample } from '../kit/sample-trade.ts';
+
+const id = `0x${'ab'.repeat(32)}`;
+const nonsense: readonly (readonly [string, string])[] = [
+  ['an unknown kind of item', 'vouchsafe://wallet/1'],
+  ['an action after the id', `vouchsafe://requirement/${id}/pay`],
+  ['a malformed id', 'vouchsafe://requirement/0x12'],
+  ['a non-ASCII digit', 'vouchsafe://offer/٣'],
+  ['a look-alike letter', 'vouchsafe://оffer/1'],
+  ['a right-to-left override', 'vouchsafe://offer/1\u202e'],
+  ['a zero byte, escaped', 'vouchsafe://offer/1%00'],
+  ['a path traversal', 'vouchsafe://offer/../../settings'],
+  ['a web host', 'vouchsafe://example.org/offer/1'],
+  ['a user name with a password', 'vouchsafe://someone:secret@offer/1'],
+  ['a port', 'vouchsafe://offer:80/1'],
+  ['a fragment with a route', 'vouchsafe://offer/1#/settings'],
+  ['no host', 'vouchsafe:'],
+  ['a script', 'vouchsafe:javascript:alert(1)'],
+  ['a network without a signer', 'vouchsafe://network?name=x'],
+  ['a network with a file', `vouchsafe://network?signer=${id}&file=/etc/passwd`],
+  ['a hundred thousand characters', `vouchsafe://offer/${'1'.repeat(100_000)}`],
+];
+
+let running: RunningApp;
+let boxes: () => Promise<string[]>;
+beforeAll(async () => {
+  running = await launch({ words: [`vouchsafe://network?signer=${id}&name=Harbour%20data`] });
+  running.window.setDefaultTimeout(30_000);
+  boxes = await readMessageBoxes(running.app);
+});
+afterAll(() => running.close());
+
+const question = () => running.window.getByRole('dialog').filter({ hasText: 'Open this link?' });
+const route = () => running.window.evaluate(() => location.hash);
+
+/** Opens a link as the system does, by starting a second instance of the app. That instance passes the link to the first one and exits. */
+async function openLink(link: string): Promise<void> {
+  const second = startBare(running.userData, { words: [link] });
+  expect(await second.ended, second.output()).toBe(0);
+}
+
+/** Returns the text of the message box for a refused link. */
+async function refusal(): Promise<string> {
+  const [message, ...more] = await until('a box', boxes, (texts) => texts.length > 0, 30_000);
+  expect(more).toEqual([]);
+  return message as string;
+}
+
+describe('before there is a profile', () => {
+  test('asks before following the link that started the app, and opens the join screen for an invitation', async () => {
+    const { window } = running;
+    await question().waitFor();
+    expect(await question().textContent()).toMatch(/Harbour data.*changes nothing/);
+    await picture(running.app, 'link-invitation');
+    await question().getByRole('button', { name: 'Open it' }).click();
+    await window.getByRole('heading', { name: 'Join a network' }).waitFor();
+  });
+
+  test('a link to an offer waits for a profile', async () => {
+    await openLink('vouchsafe://offer/17');
+    await running.window.getByText('To open your link, first join the network that it belongs to.').waitFor();
+    expect(await question().count()).toBe(0);
+  });
+});
+
+describe('with a profile', () => {
+  let sample: Sample;
+  let requestId: string;
+  beforeAll(async () => {
+    const { window } = running;
+    sample = await trySample(window);
+    requestId = await publishRequirement(window, sample);
+    await ask(window, 'profile.switch', { profileId: sample.owner });
+    // Reload, because an earlier test opened an invitation, and the window still shows one of the first-start screens.
+    await window.reload();
+    // The link from before the profile waits until the user leaves the set-up.
+    await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();
+    await question().getByRole('button', { name: 'Cancel' }).click();
+    await question().waitFor({ state: 'detached' });
+    await window.getByRole('navigation').waitFor();
+  });
+
+  test.each(nonsense)('%s is refused with a message, and the screen does not change', async (_, link) => {
+    const before = await route();
+    await openLink(link);
+    expect(await refusal()).toMatch(/does not recognise this link.*not opened, and nothing was changed.*a new link.*LINK_INVALID/s);
+    expect(await question().count()).toBe(0);
+    expect(await route()).toBe(before);
+  });
+
+  test('a valid link is followed only after confirmation', async () => {
+    const { window } = running;
+    const before = await route();
+    await openLink(`vouchsafe://requirement/${requestId}`);
+    await question().waitFor();
+    expect(await route()).toBe(before);
+    await picture(running.app, 'link-question');
+    await question().getByRole('button', { name: 'Cancel' }).click();
+    await question().waitFor({ state: 'detached' });
+    expect(await route()).toBe(before);
+    await openLink(`vouchsafe://requirement/${requestId}`);
+    await question().getByRole('button', { name: 'Open it' }).click();
+    await window.getByText('At least 0 and at most 110', { exact: false }).or(window.getByText('Temperature')).first().waitFor();
+    expect(await route()).toBe(`#/open-requirements/${requestId}`);
+  });
+
+  test.each([
+    ['requirement', () => `vouchsafe://requirement/${id}`, 'REQUIREMENT_UNKNOWN'],
+    ['trade', () => 'vouchsafe://offer/987654321', 'OFFER_UNKNOWN'],
+  ])('a link to an unknown %s shows an error', async (_, link, code) => {
+    const { window } = running;
+    await openLink(link());
+    await question().getByRole('button', { name: 'Open it' }).click();
+    await alertOf(window, code);
+    await picture(running.app, `link-${code.toLowerCase()}`);
+    await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
+    await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
+  });
+
+  test('after an invitation link, the user can join only with a network file that has the signer given in the link', async () => {
+    const { window } = running;
+    const [network] = (await ask(window, 'app.get', {})).networks;
+    const path = join(running.userData, 'networks', network?.id ?? '', 'network.json');
+    const { signer } = JSON.parse(readFileSync(path, 'utf8')) as { signer: string };
+    const stranger = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'der' }).subarray(-32).toString('hex');
+    for (const [invited, isTaken] of [
+      [`0x${stranger}`, false],
+      [signer, true],
+    ] as const) {
+      await openLink(`vouchsafe://network?signer=${invited}&name=Harbour`);
+      await question().getByRole('button', { name: 'Open it' }).click();
+      await drop(window, 'Drop the invitation here', path);
+      const join = window.getByRole('button', { name: 'Join this network' });
+      await join.waitFor();
+      expect(await join.isEnabled()).toBe(isTaken);
+      expect(await window.getByText('This file does not match the link').count()).toBe(isTaken ? 0 : 1);
+      if (!isTaken) await picture(running.app, 'link-other-signer');
+      await window.getByRole('button', { name: 'Choose another file' }).click();
+    }
+    await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();
+  });
+
+  test('if a link arrives while the app is locked, the app asks about the link only after unlocking', async () => {
+    const { window } = running;
+    await ask(window, 'lock.lock', {});
+    await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
+    await openLink(`vouchsafe://requirement/${requestId}`);
+    expect(await question().count()).toBe(0);
+    await window.getByRole('button', { name: 'Unlock' }).click();
+    await question().getByRole('button', { name: 'Cancel' }).click();
+    await window.getByRole('navigation').waitFor();
+  });
+
+  test('if a second instance of the app starts, the first instance shows its window and the second instance exits', async () => {
+    await running.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());
+    const second = startBare(running.userData);
+    expect(await second.ended, second.output()).toBe(0);
+    await until(
+      'the first window',
+      () => running.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().map((window) => window.isVisible())),
+      (visible) => visible.length === 1 && visible[0] === true,
+      30_000,
+    );
+    expect((await ask(running.window, 'app.get', {})).activeProfile).toBe(sample.owner);
+    expect(await boxes()).toEqual([]);
+  });
+});

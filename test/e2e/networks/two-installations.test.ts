@@ -1,0 +1,183 @@
+/**
+ * An operator runs a network of single services, as released versions made it.
+ * A buyer joins from a second installation over 127.0.0.2 and buys data.
+ * The operator then marks the buyer's debt as paid in the monthly settlement.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readNetworkFile } from '../../../core/sharing/network/network-file.ts';
+import { newFolder, type RunningApp } from '../kit/app.ts';
+import { ask } from '../kit/bridge.ts';
+import { handsAt } from '../kit/hands.ts';
+import { expectGoodLayout, patience, says, setUpProfile, start } from '../kit/installations.ts';
+import { paid } from '../kit/sample-trade.ts';
+import { choosePassphrase, confirmNewPhrase } from '../kit/secret-page.ts';
+import { givePassphrase } from '../kit/secret-window.ts';
+import { importFewRows, offered, record, requireFewRows } from '../kit/small-trade.ts';
+import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { hearShell } from '../kit/system-words.ts';
+
+const folder = newFolder();
+const networkFile = join(folder, 'network.json');
+let operator: RunningApp;
+let buyer: RunningApp;
+let code: string;
+
+const identity = () => ask(buyer.window, 'identity.get', {});
+const balance = async () => (await identity()).pseudonyms[0]?.balance;
+const coins = (count: bigint) => String(count * 10n ** 18n);
+
+beforeAll(async () => {
+  operator = await start();
+  buyer = await start();
+});
+afterAll(() => Promise.all([operator.close(), buyer.close()]));
+
+test('the operator of single services for other computers gets a profile', async () => {
+  const { app, window } = operator;
+  const plan = { name: 'Valley Works', proxies: 3, threshold: 2 };
+  await expect(ask(window, 'ownNetwork.create', { ...plan, host: 'not a name' })).rejects.toThrow('NETWORK_PLAN_INVALID');
+  const { networkId } = await ask(window, 'ownNetwork.create', { ...plan, host: '127.0.0.2' });
+  const person = { name: 'Ada', realName: 'Ada Pumps Ltd', contact: 'ada@example.org', restore: false };
+  await Promise.all([ask(window, 'profile.create', { ...person, roles: ['owner'], network: { own: networkId } }), confirmNewPhrase(app)]);
+});
+
+test('the invitation has a message, a fingerprint to compare, and a network file that lists the certificate authority', async () => {
+  const { app, window } = operator;
+  const { become, press } = handsAt(window);
+  await become('Operator');
+  await says(operator, 'Network is working');
+  await press('Invite');
+  await willSaveTo(app, networkFile);
+  await press('Save the network file');
+  await says(operator, `Saved as ${networkFile}`);
+  await press('Copy the message');
+  await says(operator, 'Copied');
+  const { network, signer } = readNetworkFile(readFileSync(networkFile, 'utf8'));
+  expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toContain(`vouchsafe://network?signer=${signer}`);
+  expect(network.authority?.host).toBe('127.0.0.2');
+  await expect(fetch(`${network.pkg.url}/v1/info`)).rejects.toMatchObject({ cause: { message: expect.stringMatching(/certificate/) } });
+  code = await window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){4}$/).innerText();
+  await expectGoodLayout(operator, 'joining-invite');
+  await window.keyboard.press('Escape');
+});
+
+test('the buyer compares the fingerprint and applies for membership, and the operator is notified', async () => {
+  const shell = await hearShell(operator.app);
+  const { app, window } = buyer;
+  const { press } = handsAt(window);
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
+  await willChoose(app, networkFile);
+  await press('Choose a file');
+  await says(buyer, code);
+  await expectGoodLayout(buyer, 'joining-code');
+  await press('Join this network');
+  for (const role of ['I need data', 'I have data to share']) await window.getByText(role).click();
+  await setUpProfile(buyer, 'Carl', 'Carl Analytics GmbH');
+  await says(operator, 'One application waits for you');
+  await expectGoodLayout(operator, 'joining-overview');
+  expect(await shell.notices()).toEqual(['Somebody wants to join: An application to Valley Works waits for your decision.']);
+  await shell.followNotice();
+  await says(operator, 'Carl Analytics GmbH');
+});
+
+test('after the approval, the buyer is enrolled and gets the starting coins, even if each app is locked for a while', async () => {
+  const { open, choose, type, press } = handsAt(operator.window);
+  await ask(buyer.window, 'lock.lock', {});
+  await open('Members');
+  await choose(/Carl Analytics/);
+  await type({ 'Starting coins': '40' });
+  await expectGoodLayout(operator, 'joining-application');
+  await press('Approve');
+  await says(operator, /^The member’s program finishes joining/);
+  await ask(operator.window, 'lock.lock', {});
+  await ask(buyer.window, 'lock.unlock', {});
+  await expect.poll(async () => (await identity()).pseudonyms.length, patience).toBe(4);
+  expect(await balance()).toBe('0');
+  await ask(operator.window, 'lock.unlock', {});
+  await expect.poll(balance, patience).toBe(coins(40n));
+});
+
+test('the buyer buys data from the other installation', async () => {
+  const requestId = await requireFewRows(buyer.window);
+  const datasetId = await importFewRows(operator, 'Pump 7');
+  await record(operator.window, datasetId);
+  const { offerId } = await ask(operator.window, 'offer.make', { requestId, datasetId, columns: null });
+  await offered(operator.window, offerId);
+  await ask(buyer.window, 'purchase.accept', { offerId });
+  await paid(buyer.window, offerId);
+  await expect.poll(balance, patience).toBe(coins(35n));
+});
+
+test('the operator sees who owes what, marks a debt as paid and saves the settlement statement', async () => {
+  const { app, window } = operator;
+  const { become, open, choose, type, press, pick } = handsAt(window);
+  await become('Operator');
+  await open('Settlement');
+  await window.getByRole('row', { name: /Ada Pumps Ltd Is owed 5 coins/ }).waitFor();
+  await expectGoodLayout(operator, 'joining-settlement');
+  await press('Set rate…');
+  await type({ 'One coin is worth': '2.50', 'First day': '2020-01-01' });
+  await press('Set rate');
+  await choose(/Carl Analytics GmbH Owes €12.50/);
+  await press('Mark as paid…');
+  await type({ Note: 'Invoice 17' });
+  await expectGoodLayout(operator, 'joining-mark');
+  await press('Mark as paid');
+  await says(operator, /^You marked €12.50 as paid/);
+  await window.getByRole('row', { name: /Carl Analytics GmbH Paid €12.50/ }).waitFor();
+  const path = join(folder, 'statement.csv');
+  await willSaveTo(app, path);
+  await pick('Save statement', 'CSV');
+  await window.getByText(path).waitFor();
+  expect(readFileSync(path, 'utf8')).toMatch(/,Purchase,.*,-5,2\.5,-12\.50,EUR/);
+  await expect.poll(() => ask(buyer.window, 'statement.list', {}).catch(String), patience).toMatchObject([{ money: { owed: '-12.50' } }]);
+});
+
+test('in a new installation, a backup restores the network’s TLS certificates and the record of paid debts', async () => {
+  const backup = join(folder, 'network.vouchsafe-backup');
+  const passphrase = 'seven pumps hum in the valley tonight';
+  const { open, press } = handsAt(operator.window);
+  await open('Overview');
+  await willSaveTo(operator.app, backup);
+  await press('Back up network…');
+  await choosePassphrase(operator.app, passphrase);
+  await says(operator, /^The last backup is from/);
+  await operator.close();
+  operator = await start();
+  const { token } = await chooseFile(operator.app, operator.window, 'backup', backup);
+  await Promise.all([ask(operator.window, 'backup.restore', { file: token }), givePassphrase(operator.app, passphrase)]);
+  await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
+  await handsAt(operator.window).open('Overview');
+  await says(operator, 'Repeat your revocations in Valley Works');
+  await expectGoodLayout(operator, 'restore-operator');
+  await handsAt(operator.window).open('Settlement');
+  await operator.window.getByRole('row', { name: /Carl Analytics GmbH.*Settled/ }).waitFor();
+  await expect.poll(balance, patience).toBe(coins(35n));
+});
+
+test('the operator adds a profile to its own network, without a network file or an approval', async () => {
+  const { window } = operator;
+  await window.evaluate(() => {
+    location.hash = '/welcome';
+  });
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
+  await expectGoodLayout(operator, 'joining-own');
+  await handsAt(window).press('Join “Valley Works” on this computer');
+  await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');
+  await expect.poll(async () => (await ask(window, 'identity.get', {})).pseudonyms.length, patience).toBe(4);
+});
+
+test('the operator replaces the certificates, and the buyer follows', async () => {
+  const { window } = operator;
+  await window.evaluate(() => location.assign('#/advanced/services'));
+  await window.getByText(/still uses Vouchsafe 0.1.0/).click();
+  await handsAt(window).press('Replace the certificates');
+  await says(operator, /^The certificates are replaced/, 120_000);
+  await expectGoodLayout(operator, 'certificates');
+  await ask(buyer.window, 'lock.lock', {});
+  await ask(buyer.window, 'lock.unlock', {});
+  await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
+});

@@ -1,0 +1,366 @@
+/**
+ * A maker who hosts a network invites its customers, and a newcomer supplies two presses. The tests build on each other.
+ * `npm run pictures` copies the pictures whose names begin with "manual-".
+ */
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freePorts } from '../../../core/adapters/system/free-ports.ts';
+import { readFleetInvitation } from '../../../core/sharing/fleets/invitation.ts';
+import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
+import { memberAt } from '../../kit/commands/cli-member.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { sendLines } from '../../kit/sources/line-protocol.ts';
+import { launch, newFolder, type RunningApp, savePicture, wantsPictures } from '../kit/app.ts';
+import { ask } from '../kit/bridge.ts';
+import { clicksDuring } from '../kit/clicks.ts';
+import { handsAt } from '../kit/hands.ts';
+import { expectGoodLayout, patience, start } from '../kit/installations.ts';
+import { firstMs } from '../kit/sample-presses.ts';
+import { choosePassphrase, confirmNewPhrase } from '../kit/secret-page.ts';
+import { settled } from '../kit/settled.ts';
+import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+
+const CLICKS_MAX = 4;
+const PAST = 'Also send the past hours that the source has';
+const fleet = { name: 'Presses' };
+const template: Template = {
+  ...fleet,
+  columns: [
+    { title: 'Oil', unit: 'Cel', kind: 'number' },
+    { title: 'Pressure', unit: 'bar', kind: 'number' },
+    { title: 'Vibration', unit: 'mm/s', kind: 'number', optional: true },
+  ],
+  cadence: { periodSeconds: 3600, zone: null, every: null },
+  promise: { between: [{ title: 'Oil', low: '0', high: '110' }], minRows: 1, coverage: null, maxGapSeconds: null },
+  everyReading: false,
+  recordWithinSeconds: null,
+};
+const folder = newFolder();
+const out = newFolder();
+const acmeFile = join(out, 'Acme.vouchsafe-invitation');
+let maker: RunningApp;
+let customer: RunningApp;
+let networkId: string;
+let code: string;
+
+const sees = ({ window }: RunningApp, text: string | RegExp) => window.getByText(text).filter({ visible: true }).first().waitFor();
+const openTab = ({ window }: RunningApp, name: string) => window.getByRole('tab', { name }).click();
+const dialogGone = ({ window }: RunningApp) => window.getByRole('dialog').waitFor({ state: 'detached' });
+const admissions = async () => (await ask(maker.window, 'ownNetwork.admissions', { networkId })).map(({ state }) => state).sort();
+const supplied = async () => (await ask(customer.window, 'supply.refresh', {}))[0];
+const acme = async () => (await ask(maker.window, 'customer.refresh', fleet))[0];
+
+async function picture({ app, window }: RunningApp, name: string): Promise<void> {
+  if (!wantsPictures) return;
+  await window.mouse.move(0, 0);
+  await settled(window);
+  await savePicture(app, name);
+}
+
+async function choose(running: RunningApp, name: string, text: string): Promise<void> {
+  writeFileSync(join(folder, name), text);
+  await willChoose(running.app, join(folder, name));
+}
+
+async function match(column: string, option: string): Promise<void> {
+  await customer.window
+    .getByRole('button', { name: new RegExp(` ${column}( \\(.*\\))?$`) })
+    .and(customer.window.locator('[aria-haspopup]'))
+    .click();
+  await customer.window.getByRole('option', { name: option }).click();
+}
+
+async function expectNoCoins({ window }: RunningApp): Promise<void> {
+  expect.soft(await window.locator('body').innerText()).not.toMatch(/coin|pseudonym|0x[0-9a-f]{4}|(Owner|Buyer) [0-9A-F]{4}/i);
+}
+
+/** Two hours in °F, and the reading that closes them. The oil of press1 reaches 150 °C in the second hour. */
+function readings(): string {
+  const lines = Array.from({ length: 13 }, (_, step) => {
+    const time = firstMs / 1000 + step * 600;
+    const rest = `pressure=${180 + step},speed=${40 + step}`;
+    return `press1 oil=${step === 9 ? 302 : 140 + step},${rest} ${time}\npress2 oil=${150 + step},${rest} ${time}`;
+  });
+  return lines.join('\n');
+}
+
+beforeAll(async () => {
+  [maker, customer] = await Promise.all([start(), launch()]);
+  for (const { app, window } of [maker, customer]) {
+    window.setDefaultTimeout(120_000);
+    await ask(window, 'app.settings', { theme: 'light' });
+    // renderer/features/help/help.module.css reserves space of this shape.
+    await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1200, 760));
+  }
+  const [port = 0] = await freePorts(1);
+  ({ networkId } = await ask(maker.window, 'ownNetwork.host', { name: 'Maker network', port }));
+  const person = { name: 'Max', realName: 'Maker GmbH', contact: 'max@example.org', restore: false };
+  const creating = ask(maker.window, 'profile.create', { ...person, roles: ['consumer'], network: { own: networkId } });
+  await Promise.all([creating, confirmNewPhrase(maker.app)]);
+}, 600_000);
+afterAll(() => Promise.all([maker.close(), customer.close()]));
+
+test('a maker creates a fleet from a template, and invites a list of customers with admissions', async () => {
+  const { app, window } = maker;
+  const { open, press, type, select, agree } = handsAt(window);
+  await open('Purchases');
+  await press('New fleet');
+  await type({ Name: fleet.name });
+  await select('Columns and conditions from', 'A template’s file');
+  await choose(maker, 'presses.json', templateText(template));
+  await press('Choose the file');
+  await window.getByRole('dialog').getByText(fleet.name).waitFor();
+  await willChoose(app, newFolder());
+  await agree('Choose the folder');
+  await openTab(maker, 'Table and template');
+  await press('Add the check columns');
+  await picture(maker, 'invited-check-columns');
+  await agree('Cancel');
+
+  await press('Invite customers');
+  await type({ Customers: 'Acme\nACME' });
+  await sees(maker, '“ACME” is named twice.');
+  await choose(maker, 'customers.csv', 'name;city\nAcme;Leeds\nBirch Metals;York\nCole Forging;Hull\n');
+  await press('Read a CSV list');
+  await sees(maker, '3 customers');
+  await expectGoodLayout(maker, 'invited-dialog');
+  await willChoose(app, out);
+  await agree('Choose the folder');
+  code = await window
+    .getByRole('dialog')
+    .getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/)
+    .innerText();
+  await picture(maker, 'invited-send');
+  await agree('Done');
+  expect(readdirSync(out)).toHaveLength(3);
+  expect(await admissions()).toEqual(['open', 'open', 'open']);
+});
+
+test('a newcomer compares one code before it can join, and is led to a source', async () => {
+  const { app, window } = customer;
+  const { press, type, agree } = handsAt(window);
+  await willChoose(app, acmeFile);
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
+  await press('Choose a file');
+  await type({ 'Maker’s code': '1234' });
+  await press('Compare the code');
+  await sees(customer, 'The code that you entered does not match this invitation.');
+  await picture(customer, 'invited-code');
+  const links = await ask(window, 'app.links', {});
+  const { fleet: secrets, admission } = readFleetInvitation(readFileSync(acmeFile, 'utf8'));
+  for (const secret of [secrets.key, admission?.secret, code]) expect(JSON.stringify(links)).not.toContain(secret);
+  await expect(ask(window, 'link.networkFile', { id: links.fleetInvitations[0]?.id ?? '' })).rejects.toThrow('INVITATION_CODE_NEEDED');
+
+  await type({ 'Maker’s code': code });
+  await press('Compare the code');
+  await sees(customer, /^The code is right/);
+  await picture(customer, 'invited-join');
+  await press('Join this network');
+  await type({ 'Name on this computer': 'Ada', 'How to reach you': 'ada@example.org' });
+  await press('Set up the profile');
+  await confirmNewPhrase(app);
+  await sees(customer, 'Connect your machines first');
+  await picture(customer, 'invited-no-source');
+
+  await press('Add a source');
+  await window.getByText('Telegraf or InfluxDB client').click();
+  const [port = 0] = await freePorts(1);
+  await type({ Name: 'Hall', Address: `127.0.0.1:${port}` });
+  await agree('Add the source');
+  const configuration = await window.getByRole('article', { name: 'Telegraf configuration' }).innerText();
+  await sendLines({ port, token: /token = "(.*?)"/.exec(configuration)?.[1] ?? '' }, readings());
+  await press('Go to the fleet');
+});
+
+test('the first machine is matched by hand, and a further one takes at most 4 clicks', async () => {
+  const { window } = customer;
+  const { press, type, agree, row } = handsAt(window);
+  await press('Add a machine');
+  await type({ 'Name of the machine': 'press1' });
+  await window.getByText('The series "press1.pressure" has numbers in bar.').click();
+  await type({ 'Or its real unit': '°F' });
+  await match('Vibration', 'Leave empty');
+  await window.getByText(PAST).click();
+  await sees(customer, /For example, 152 °F becomes 66\.\d+ °C/);
+  await picture(customer, 'manual-supply');
+  await expectNoCoins(customer);
+  await expectGoodLayout(customer, 'invited-machine');
+  await agree('Agree and send');
+  await dialogGone(customer);
+
+  const clicks = await clicksDuring(customer, async () => {
+    await press('Add a machine');
+    await type({ 'Name of the machine': 'press2' });
+    await window.getByText(PAST).click();
+    await sees(customer, 'press2.oil as Oil');
+    await window.getByRole('dialog').getByText('How to stop').scrollIntoViewIfNeeded();
+    await picture(customer, 'invited-second');
+    await agree('Agree and send');
+    await dialogGone(customer);
+  });
+  expect(clicks).toBeLessThanOrEqual(CLICKS_MAX);
+  await row(/press2.*press2\.oil, press2\.pressure/).waitFor();
+  for (const { feed } of (await supplied())?.machines ?? []) await ask(window, 'feed.change', { name: feed, graceSeconds: 0 });
+  expect(await acme()).toMatchObject({ state: 'bound', machines: [{ declined: ['Vibration'] }, { declined: ['Vibration'] }] });
+});
+
+test('the maker sees the overheated hour, and adds a column', async () => {
+  const { press, type, agree, row } = handsAt(maker.window);
+  await row(/Acme.*Accepted.*press1.*Declined: Vibration/).waitFor();
+  await expectGoodLayout(maker, 'invited-customers');
+  await openTab(maker, 'Machines');
+  await row(/Acme\/press1.*Out of range.*150.*Converted: Oil from °F/).waitFor(patience);
+  await sees(maker, '4 deliveries');
+  await picture(maker, 'manual-fleet');
+  await expectNoCoins(maker);
+  await openTab(maker, 'Customers');
+  await picture(maker, 'manual-invite');
+  await openTab(maker, 'Readings');
+  await sees(maker, /^One period in this view does not meet the template/);
+  await picture(maker, 'invited-viewer');
+  await openTab(maker, 'Table and template');
+  await press('Add a column');
+  await type({ Title: 'Speed' });
+  await picture(maker, 'invited-add-column');
+  await agree('Add');
+  await dialogGone(maker);
+  await picture(maker, 'invited-template');
+  await openTab(maker, 'Customers');
+  await acme();
+  await row(/Acme.*Not answered: Speed/).waitFor();
+});
+
+test('the customer answers the new column, pauses, and confirms after a restore', async () => {
+  const { window, userData } = customer;
+  const { open, press, pick, agree, row } = handsAt(window);
+  await supplied();
+  await sees(customer, /^The maker asks for more: Speed/);
+  await expectNoCoins(customer);
+  await expectGoodLayout(customer, 'invited-supply');
+  await press('Decide for press1');
+  await sees(customer, 'press1.speed as Speed');
+  await picture(customer, 'invited-answer');
+  await agree('Agree and send');
+  await dialogGone(customer);
+  await press('Decide for press2');
+  await sees(customer, 'press2.speed as Speed');
+  await match('Speed', 'Leave empty');
+  await agree('Decline');
+  await dialogGone(customer);
+  await pick('More for all machines', 'Pause all machines');
+  await row(/press2.*Paused/).waitFor();
+  await pick('More for press1', 'Resume');
+  await picture(customer, 'invited-resume');
+  await agree('Resume');
+  await dialogGone(customer);
+  expect((await acme())?.machines).toMatchObject([
+    { state: 'running', declined: ['Vibration'], unanswered: [] },
+    { state: 'paused', declined: ['Vibration', 'Speed'], unanswered: [] },
+  ]);
+
+  // No backup holds this file.
+  rmSync(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? '', 'delegate', 'share-epoch'));
+  await press('Confirm again');
+  await row(/press2.*Paused/).waitFor();
+  await open('Shares');
+  await row(/Presses.*Fleet of Maker GmbH/).waitFor();
+  expect(await row(/press\d/).count()).toBe(0);
+  await picture(customer, 'invited-shares');
+});
+
+test('a machine’s feed fills an empty column and skips its pause, and a template asks about kelvins', async () => {
+  const { window } = customer;
+  const { open, press, pick, agree, choose: openRow } = handsAt(window);
+  await open('Feeds');
+  await openRow(/press2/, 'Feeds');
+  await pick('More for this feed', 'Fill an empty column');
+  await match('Speed', 'press2.speed');
+  await picture(customer, 'invited-fill');
+  await agree('Cancel');
+  await pick('More for this feed', 'Resume without the paused periods');
+  await picture(customer, 'invited-skip');
+  await agree('Skip and resume');
+  await dialogGone(customer);
+  await picture(customer, 'invited-feed');
+  expect((await supplied())?.machines).toMatchObject([{ state: 'running' }, { state: 'running' }]);
+
+  await open('Feeds');
+  await press('New feed');
+  await choose(customer, 'presses.json', templateText(template));
+  await press('Use a template');
+  await match('Oil', 'press1.oil');
+  await match('Vibration', 'Leave empty');
+  await handsAt(window).type({ 'Or its real unit': 'K' });
+  await sees(customer, 'What the series measures');
+  await picture(customer, 'invited-new-feed');
+});
+
+test('a gateway counts as a second use of the invitation until the app signs it, and the customer ends a machine', async () => {
+  const { app, window } = customer;
+  const { open, pick, agree, row, choose: openRow } = handsAt(window);
+  const passphrase = 'four words for a gateway';
+  await willSaveTo(app, join(folder, 'gateway'));
+  await Promise.all([ask(window, 'profile.addGateway', { name: 'Hall 2', workingBalance: '0' }), choosePassphrase(app, passphrase)]);
+  const gateway = memberAt(join(folder, 'gateway'), { passphrase });
+  const unsigned = await vouchsafe(['fleet', 'supply', acmeFile, '--code', code, '--json', '--home', gateway.home], { passphrase });
+  expect(JSON.parse(unsigned.output)).toMatchObject({ state: 'taken' });
+  await acme();
+  await handsAt(maker.window)
+    .row(/Acme.*A second person has tried to accept/)
+    .waitFor();
+  await expectGoodLayout(maker, 'invited-second-use');
+
+  await supplied();
+  await open('Shares');
+  await openRow(/Presses/);
+  await sees(customer, /^Somebody else has tried to accept your invitation/);
+  const signed = join(folder, 'hall.vouchsafe-invitation');
+  await willSaveTo(app, signed);
+  await pick('More for all machines', 'Sign the file for Hall 2');
+  await sees(customer, /^Saved\. Move the file to Hall 2/);
+  await picture(customer, 'invited-gateway');
+  expect(await gateway.cli('fleet', 'supply', signed)).toMatchObject({ state: 'bound' });
+
+  await pick('More for press1', 'End');
+  await picture(customer, 'invited-end');
+  await agree('End');
+  await row(/press1.*Ended/).waitFor();
+  await acme();
+  await handsAt(maker.window)
+    .row(/Acme.*press1 Ended/)
+    .waitFor();
+  await picture(maker, 'invited-ended');
+});
+
+test('the maker readmits, withdraws and issues again, and the member needs no second code', async () => {
+  const { pick, agree, row } = handsAt(maker.window);
+  await ask(maker.window, 'fleet.remove', { ...fleet, machine: 'Acme/press2' });
+  await acme();
+  await row(/Acme.*Removed by you/).waitFor();
+  await pick('More for Acme', 'Readmit press2');
+  await row(/Acme.*press2 Joined/).waitFor();
+  await pick('More for Birch Metals', 'Withdraw');
+  await agree('Withdraw');
+  await row(/Birch Metals.*Withdrawn/).waitFor();
+  await dialogGone(maker);
+  await pick('More for Acme', 'Issue the file again');
+  await willChoose(maker.app, out);
+  await agree('Choose the folder');
+  await agree('Done');
+  expect(await admissions()).toEqual(['open', 'open', 'used', 'withdrawn']);
+
+  const hands = handsAt(customer.window);
+  expect(await supplied()).toMatchObject({ state: 'withdrawn', machines: [{ state: 'ended' }, { state: 'ended' }] });
+  await hands.open('Shares');
+  await hands.choose(/Presses.*Withdrawn/);
+  await picture(customer, 'invited-withdrawn');
+  await hands.open('Shares');
+  await willChoose(customer.app, acmeFile);
+  await hands.press('Open an invitation');
+  await sees(customer, /^Accepting does not send any readings yet/);
+  await picture(customer, 'invited-member');
+  await hands.agree('Accept');
+  await sees(customer, 'No machines yet');
+  await expect.poll(acme, patience).toMatchObject({ state: 'bound' });
+});

@@ -1,0 +1,339 @@
+/**
+ * Tests a buyer's steps by mouse and keyboard, from searching the catalogue to saving the bought data.
+ * Each test depends on the previous test.
+ */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { newFolder, type RunningApp } from '../kit/app.ts';
+import { ask, until } from '../kit/bridge.ts';
+import { handsAt } from '../kit/hands.ts';
+import { launchSample } from '../kit/sample-app.ts';
+import { importFewRows, offered, record } from '../kit/small-trade.ts';
+import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { checkWindow } from '../kit/window-checks.ts';
+
+const PATIENCE_MS = 600_000;
+const TERMS = 'For use inside your company only.\n<b>Do not</b> pass the data on.';
+
+let running: RunningApp;
+let hands: ReturnType<typeof handsAt>;
+const datasets: string[] = [];
+const faults: string[] = [];
+const check = async (name: string) => faults.push(...(await checkWindow(running, `buyer-${name}`)));
+const sees = (text: string | RegExp, timeout = 60_000) =>
+  running.window.getByText(text).filter({ visible: true }).first().waitFor({ timeout });
+const field = (name: string) => running.window.getByRole('textbox', { name, exact: true }).inputValue();
+const tab = (name: string) => running.window.getByRole('tab', { name }).click();
+
+async function openTermsOfPress(): Promise<void> {
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Press 4/);
+  await tab('Sale');
+}
+
+beforeAll(async () => {
+  running = await launchSample();
+  running.window.setDefaultTimeout(60_000);
+  hands = handsAt(running.window);
+  datasets.push(await importFewRows(running, 'Press 4', 600), await importFewRows(running, 'Press 5', 320));
+  for (const datasetId of datasets) await record(running.window, datasetId);
+}, PATIENCE_MS);
+afterAll(() => running.close());
+
+test('an owner attaches terms of use to a dataset, and adds the dataset to the catalogue', async () => {
+  await openTermsOfPress();
+  await hands.press('Set terms');
+  await hands.type({ Text: TERMS });
+  await check('terms');
+  await hands.agree('Save');
+  await hands.press('List in the catalogue');
+  await hands.type({ Title: 'Oil temperature of a hydraulic press', Keywords: 'press, oil' });
+  await check('listing');
+  await hands.agree('List in the catalogue');
+  await sees('Listed as');
+  await check('listed');
+  expect((await ask(running.window, 'catalogue.list', { search: 'hydraulic' })).items).toMatchObject([
+    { rows: 600, period: ['2013-12-02', '2013-12-04'] },
+  ]);
+});
+
+test('the app fills in the request form from an example file, and says whether that file would meet the request', async () => {
+  const example = join(newFolder(), 'Our press.csv');
+  writeFileSync(example, 'time,Oil (°C)\n2026-01-01 10:00,61.5\n2026-01-01 10:05,88.25\n2026-01-01 10:10,70\n');
+  await hands.become('Carl');
+  await hands.open('My requests');
+  await hands.press('New request');
+  await willChoose(running.app, example);
+  await hands.press('Example file');
+  await sees(/Would pass/);
+  expect(await Promise.all(['Title', 'At least', 'At most', 'Unit'].map(field))).toEqual(['Our press', '61', '89', '°C']);
+  await hands.type({ 'At most': '80' });
+  await sees('Found: 88.25 °C');
+  await check('example');
+});
+
+test('the buyer finds the dataset in the catalogue and asks for it', async () => {
+  await hands.open('Catalogue');
+  await running.window.getByRole('searchbox', { name: 'Search the catalogue' }).fill('oil');
+  await check('catalogue');
+  await hands.choose(/hydraulic press/);
+  await sees('No paid sale yet');
+  await check('entry');
+  await hands.press('Ask for this data');
+  expect(await Promise.all(['What it measures', 'Not before (UTC)'].map(field))).toEqual(['value', '2013-12-02']);
+  await hands.type({ 'At least': '50', 'At most': '110', Price: '5' });
+  await hands.press('Publish');
+  await hands.agree('Publish');
+  await sees('No offer yet', PATIENCE_MS);
+  await hands.open('Coins & history');
+  await sees('Request published');
+});
+
+test('the buyer compares two offers, and can buy only after agreeing to the terms', async () => {
+  const { window } = running;
+  const requestId = (await ask(window, 'requirement.mine', {})).items[0]?.requestId ?? '';
+  await hands.become('Ada');
+  for (const datasetId of datasets)
+    await offered(
+      window,
+      (await ask(window, 'offer.make', { requestId, datasetId, columns: null, preview: datasetId === datasets[0] ? 'rows' : 'chart' }))
+        .offerId,
+    );
+  await hands.become('Carl');
+  await hands.open('My requests');
+  await check('requests');
+  await hands.choose(/hydraulic press/);
+  await sees('Proved: the data meets the ticked conditions.');
+  expect(await window.getByText('between 50 and 110').count()).toBe(1);
+  const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
+  for (const card of cards) await card.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
+  await hands.press('See sample rows');
+  await window.getByRole('dialog').getByText('Checked preview').waitFor();
+  expect(await window.getByRole('region', { name: '20 sample rows' }).getByRole('row').count()).toBe(21);
+  await check('preview');
+  await window.keyboard.press('Escape');
+  const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
+  await check('offers');
+  expect(await window.locator('main button[class*="primary"]').allInnerTexts()).toEqual(['Buy']);
+  expect(first?.y).toBe(second?.y);
+  await cards[0]?.getByRole('button', { name: 'Buy' }).click();
+  await sees('<b>Do not</b> pass the data on.');
+  expect(await window.getByRole('dialog').getByRole('button', { name: 'Buy' }).isDisabled()).toBe(true);
+  await window.getByText('I agree to these terms of use').click();
+  await check('buy');
+  await hands.agree('Buy');
+  await window.getByRole('heading', { name: 'few-rows.csv' }).waitFor({ timeout: PATIENCE_MS });
+});
+
+test('the chart shades the requested range, and zooms in and out', async () => {
+  const described = () => running.window.getByRole('table', { name: 'Statistics' }).innerText();
+  await running.window.getByRole('img', { name: /lies between/ }).waitFor();
+  await sees('Promised: 50 to 110');
+  const whole = await described();
+  await hands.press('Zoom in');
+  await until('a part of the chart', described, (text) => text !== whole, 60_000);
+  await check('chart');
+  await hands.press('Zoom out');
+  await expect.poll(described, { timeout: 60_000 }).toBe(whole);
+});
+
+test('the buyer saves the data with a note on its origin, and opens the folder of the saved file', async () => {
+  const { app, window } = running;
+  const path = join(newFolder(), 'press.csv');
+  await tab('Origin & terms');
+  await willSaveTo(app, path);
+  await hands.press('Save…');
+  await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await sees('Saved as press.csv');
+  await check('saved');
+  expect(readFileSync(path, 'utf8').trim().split('\n')).toHaveLength(601);
+  const note = readFileSync(`${path}.about.txt`, 'utf8');
+  expect(note).toContain(TERMS.replace(/^/gm, '    '));
+  for (const part of ['Price in coins: 5', 'Every value between 50 and 110', 'as the offer stated']) expect(note).toContain(part);
+  // A test cannot drive the system's file manager, so record the call instead.
+  const shown = await app.evaluateHandle(({ shell }) => {
+    const paths: string[] = [];
+    shell.showItemInFolder = (item) => void paths.push(item);
+    return paths;
+  });
+  await hands.press('Show in folder');
+  await expect.poll(() => shown.jsonValue(), { timeout: 60_000 }).toEqual([path]);
+  await expect(ask(window, 'file.show', { path: running.userData })).rejects.toThrow('FILE_MISSING');
+  rmSync(path);
+  await hands.press('Show in folder');
+  await sees('The saved file was moved or deleted.');
+});
+
+test('the buyer saves all purchases of the request as one table', async () => {
+  const path = join(newFolder(), 'all.csv');
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await willSaveTo(running.app, path);
+  await hands.press('Save all…');
+  await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await sees('Saved as all.csv');
+  await check('saved-all');
+  const lines = readFileSync(path, 'utf8').trim().split('\n');
+  expect([lines.length, lines[0]]).toEqual([601, expect.stringMatching(/^seller,purchase,/)]);
+  expect(readFileSync(`${path}.about.txt`, 'utf8')).toContain('<b>Do not</b> pass the data on.');
+});
+
+test('the history shows the payment, and a copy of the request shows the price of the earlier sale', async () => {
+  await hands.open('Coins & history');
+  await sees('The locked price of 5 coins went to the owner.');
+  await check('history');
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await hands.press('Duplicate');
+  await sees('This is a copy.');
+  await sees('Similar data was sold once, for 5 coins.');
+  await hands.type({ 'At most': '99' });
+  await hands.press('Published request');
+  await check('published');
+  await hands.choose(/hydraulic press/);
+  expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
+});
+
+test('if the buyer closes the request, the unsold offer ends, and the request is hidden from owners', async () => {
+  const { window } = running;
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await hands.pick('More for this request', 'Close the request');
+  await check('close');
+  await hands.agree('Close the request');
+  await sees('The request is closed.');
+  await hands.button('Buy').waitFor({ state: 'detached' });
+  await hands.button('More for this request').waitFor({ state: 'detached' });
+  await window.getByTitle(/^My requests: /).waitFor({ state: 'detached' });
+  await check('closed');
+  await hands.open('Coins & history');
+  await sees('Request closed');
+  await hands.become('Ada');
+  expect((await ask(window, 'requirement.open', {})).items).toEqual([]);
+  const states = async () => (await ask(window, 'offer.list', {})).items.map(({ chainState }) => chainState).toSorted();
+  await expect.poll(states, { timeout: PATIENCE_MS, interval: 1000 }).toEqual(['paid', 'unsold']);
+});
+
+test('a catalogue entry disappears when the owner takes it back', async () => {
+  await openTermsOfPress();
+  await hands.press('More for this entry');
+  await running.window.getByRole('menuitem', { name: 'Take the entry back' }).click();
+  await hands.agree('Take the entry back');
+  await sees('Not listed.');
+  await hands.become('Carl');
+  await hands.open('Catalogue');
+  await running.window.getByRole('searchbox', { name: 'Search the catalogue' }).fill('hydraulic');
+  await sees('Nothing found');
+  expect((await ask(running.window, 'catalogue.list', { search: 'hydraulic' })).items).toEqual([]);
+});
+
+test(
+  'the buyer sees rounding and the bounds in the offered unit before buying, and saves the data as requested',
+  async () => {
+    const { app, window } = running;
+    const file = join(newFolder(), 'hall.csv');
+    const path = join(newFolder(), 'room.csv');
+    writeFileSync(
+      file,
+      'Temp [°F],CO2 (ppm),Meter (kWh)\n71.3,400,0.000001\n68.0,2400,400000.000004\n70.1,900,200000.5\n69.2,800,300000.25\n',
+    );
+    const slot = (asks: string, unit: string, atMost: string) => ({
+      asks,
+      kind: 'number' as const,
+      unit,
+      claims: [{ fact: 'greatest', atMost }],
+    });
+    const words = { version: 2 as const, title: 'Hall', slots: [slot('Room', 'Cel', '40'), slot('CO2', '', '1000')], keywords: [] };
+    const { requestId } = await ask(window, 'requirement.publish', {
+      words,
+      price: String(10n ** 18n),
+      days: 7,
+      exclusiveDays: 0,
+      pseudonymIndex: 0,
+    });
+    await hands.become('Ada');
+    const { token } = await chooseFile(app, window, 'data', file);
+    const { datasetId } = await ask(window, 'dataset.import', { file: token, name: 'Hall', columns: null, pseudonymIndex: 0 });
+    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: [0, 1], acceptUnits: true })).offerId);
+    await hands.become('Carl');
+    await hands.open('My requests');
+    await hands.choose(/Hall/);
+    await sees('column 3, which you did not request, is rounded to the nearest 0.0001');
+    expect(await window.getByText(/^Proved: /).count()).toBe(0);
+    await check('rounded-offer');
+    await hands.press('Buy');
+    for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])
+      await window.getByRole('dialog').getByText(text).waitFor();
+    await check('rounded-buy');
+    await hands.agree('Buy');
+    await sees('Temp [°F] becomes Room (°C).', PATIENCE_MS);
+    const saveCsv = async () => {
+      await willSaveTo(app, path);
+      await hands.press('Save…');
+      await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+    };
+    const saved = () => readFileSync(path, 'utf8').split('\n', 2);
+    await tab('Origin & terms');
+    await saveCsv();
+    await sees('is converted from °F to °C');
+    await check('converted');
+    expect(saved()).toEqual(['Room (°C),CO2 (ppm),Meter (kWh)', '21.8333,400,0.0000']);
+    await window.getByText('with the names and units of my request').click();
+    await saveCsv();
+    await expect.poll(saved, { timeout: 60_000 }).toEqual(['Temp [°F],CO2 (ppm),Meter (kWh)', '71.3,400,0.0000']);
+  },
+  PATIENCE_MS,
+);
+
+test('the buyer deletes received data', async () => {
+  const count = async () => (await ask(running.window, 'received.list', {})).total;
+  const before = await count();
+  await hands.pick('More actions', 'Delete from this computer');
+  await check('delete-received');
+  await hands.agree('Delete');
+  await sees('is deleted from this computer.');
+  expect(await count()).toBe(before - 1);
+});
+
+test('the owner renames, archives and deletes datasets, and sees what each storage node has confirmed', async () => {
+  const { window } = running;
+  const shelf = async (name: string) => {
+    await window.getByRole('button', { name: /Which datasets/ }).click();
+    await window.getByRole('option', { name }).click();
+  };
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Press 5/);
+  await hands.pick('More actions', 'Rename');
+  await hands.type({ Name: 'Old press' });
+  await hands.agree('Rename');
+  await hands.pick('More actions', 'Archive');
+  await sees('is archived.');
+  await hands.open('My data');
+  await window.getByRole('row', { name: /press 5|Old press/i }).waitFor({ state: 'detached' });
+  await shelf('Archived');
+  await hands.choose(/Old press/);
+  await check('archived');
+  await hands.pick('More actions', 'Delete');
+  await hands.agree('Delete');
+  await sees('Storage node 1');
+  await shelf('Current');
+  await hands.choose(/Press 4/);
+  await hands.pick('More actions', 'Delete');
+  await sees('They keep sold data for its buyer until');
+  await check('delete');
+  await hands.agree('Delete');
+  await sees('Kept for a buyer until');
+  await sees('1 deletion is not finished yet.');
+  await check('deleting');
+  await hands.press('Show');
+  await hands.choose(/Old press/);
+  await sees(/^(\d) of \1 storage nodes have confirmed/);
+  await check('deleted');
+});
+
+test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
+  expect(faults).toEqual([]);
+});

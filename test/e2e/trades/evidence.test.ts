@@ -1,0 +1,63 @@
+/** An auditor verifies evidence in a newly installed app, without a profile, a key or a network. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { unzip, zipOf } from '../../kit/tables/zip.ts';
+import { launch, newFolder, type RunningApp } from '../kit/app.ts';
+import { ask } from '../kit/bridge.ts';
+import { handsAt } from '../kit/hands.ts';
+import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { checkWindow } from '../kit/window-checks.ts';
+
+const folder = newFolder();
+const vector = (name: string) => join(import.meta.dirname, '../../vectors/evidence', name);
+let running: RunningApp;
+
+beforeAll(async () => {
+  running = await launch();
+  running.window.setDefaultTimeout(60_000);
+});
+afterAll(() => running.close());
+
+const press = (name: string) => handsAt(running.window).press(name);
+const see = (text: string) => running.window.getByText(text).first().waitFor();
+
+async function choose(button: string, path: string, name: string): Promise<void> {
+  await willChoose(running.app, path);
+  await press(button);
+  await see(name);
+}
+
+test('shows the trade and what is not proved, and saves the table', async () => {
+  expect(await checkWindow(running, 'evidence-welcome')).toEqual([]);
+  await press('Verify evidence');
+  await choose('Choose the evidence', vector('paid.zip'), 'paid.zip');
+  await choose('Choose the network file', vector('network.json'), 'network.json');
+  await press('Verify');
+  for (const text of ['The evidence is valid', '5 coins', 'One company hosts this network']) await see(text);
+  expect(await checkWindow(running, 'evidence-valid')).toEqual([]);
+
+  await willSaveTo(running.app, join(folder, 'table.csv'));
+  await press('Save the table');
+  await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await see('Its times are in UTC');
+  expect(readFileSync(join(folder, 'table.csv'), 'utf8').trim().split('\n')).toHaveLength(3101);
+  expect((await ask(running.window, 'app.get', {})).lock).toBe('first-start');
+});
+
+test('opens from the menu, and shows nothing of a file whose report was changed', async () => {
+  const { app, window } = running;
+  await window.keyboard.press('Escape');
+  await window.getByRole('dialog').waitFor({ state: 'detached' });
+  await app.evaluate(({ Menu }) => {
+    const items = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? []);
+    items?.find(({ label }) => label === 'Verify evidence')?.click();
+  });
+  writeFileSync(join(folder, 'changed.zip'), zipOf({ ...(await unzip(vector('refunded.zip'))), 'report.txt': 'Completed.' }));
+  await choose('Choose the evidence', join(folder, 'changed.zip'), 'changed.zip');
+  await choose('Choose the network file', vector('network.json'), 'network.json');
+  await press('Verify');
+  await see('the file report.txt was changed');
+  expect(await window.getByText('What was checked').count()).toBe(0);
+  expect(await checkWindow(running, 'evidence-false')).toEqual([]);
+});
