@@ -37,7 +37,7 @@ export async function exposureWarning(
   if (names.length === 0) return null;
   if (isSealed)
     return say`Some of these readings are uploaded without a seal too: ${listOf(names)}. The operator of the network can read those, even after you delete them or end their sale.`;
-  return say`Some of these readings are in a sealed share: ${listOf(names)}. If they also leave without a seal, the operator of the network can read them. That cannot be undone.`;
+  return say`Some of these readings are in a sealed share: ${listOf(names)}. If you also send them without a seal, the operator of the network can read them. That cannot be undone.`;
 }
 
 /**
