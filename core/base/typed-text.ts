@@ -47,7 +47,7 @@ export function splitPhraseWords(text: string): string[] {
     .replace(/\p{Cf}/gu, '')
     .toLowerCase();
   const found = [...plain.matchAll(/(?:(?<!\d)(\d\d?)[.):]?[^\S\r\n]*)?(\p{L}[\p{L}\p{M}]*)/gu)];
-  const words = found.map(([, number, word = '']) => ({ place: Number(number), word }));
-  const isNumbered = words.every((_, index) => words.some(({ place }) => place === index + 1));
-  return (isNumbered ? words.toSorted((left, right) => left.place - right.place) : words).map(({ word }) => word);
+  const words = found.map(([, number, word = '']) => ({ wordNumber: Number(number), word }));
+  const isNumbered = words.every((_, index) => words.some(({ wordNumber }) => wordNumber === index + 1));
+  return (isNumbered ? words.toSorted((left, right) => left.wordNumber - right.wordNumber) : words).map(({ word }) => word);
 }

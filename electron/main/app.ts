@@ -135,7 +135,7 @@ async function followLinkOrFile({ window, links, invitations }: Parts, link: str
 
 function openParts(frame: WindowFrame) {
   const userData = app.getPath('userData');
-  const places = userFolders(userData);
+  const appFolders = userFolders(userData);
   const { store, unreadable } = openInstallationFile(userData);
   const language = () => chosenLanguage(installation.state.settings.language, app.getPreferredSystemLanguages());
   const translate = (message: LocalizedText) => inLanguage(message, language());
@@ -150,7 +150,7 @@ function openParts(frame: WindowFrame) {
   nativeTheme.themeSource = installation.state.settings.theme;
   window.show();
 
-  const { logs, log, services, tasks } = openServices(window, places, changed);
+  const { logs, log, services, tasks } = openServices(window, appFolders, changed);
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readChosenText);
   const secretWindow = new SecretWindow(() => window.window, language);
@@ -208,7 +208,7 @@ function openParts(frame: WindowFrame) {
       .then(() => delegates.startAll())
       .then(() => copies.reconcileAll());
   };
-  const recovery = new Recovery({ installation, places, ask, openSpare: (request) => askOnce('unseal', 'openSpare', request) });
+  const recovery = new Recovery({ installation, appFolders, ask, openSpare: (request) => askOnce('unseal', 'openSpare', request) });
   const ofDelegates = { stopDelegates: () => delegates.stopAll(), endConnections: () => delegates.endConnections() };
   const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, ...ofDelegates });
   const key = () => lock.key();
@@ -217,34 +217,43 @@ function openParts(frame: WindowFrame) {
     changed: () => window.notify('app.changed', {}),
     services,
     installation,
-    places,
+    appFolders,
     key,
     serviceKey,
     onEvent,
     log,
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
-  const validators = new JoinedValidators({ services, installation, places, serviceKey, onEvent, networks, networkText });
+  const validators = new JoinedValidators({ services, installation, appFolders, serviceKey, onEvent, networks, networkText });
   const warn = (error: unknown) => showWarning(viewOfError(error), translate);
   const stopDelegate = (profile: string) => delegates.stop(profile);
-  const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log, warn, stopDelegate });
+  const profiles = new Profiles({ services, installation, networks, appFolders, key, ask, onEvent, networkText, log, warn, stopDelegate });
   const beforeReplacing = (profile: string) => copies.deleteAll(profile);
-  const delegates: Delegates = new Delegates({ services, installation, profiles, places, key: serviceKey, onEvent, beforeReplacing, log });
+  const delegates: Delegates = new Delegates({
+    services,
+    installation,
+    profiles,
+    appFolders,
+    key: serviceKey,
+    onEvent,
+    beforeReplacing,
+    log,
+  });
   const copies: Copies = new Copies({ services, installation, profiles, delegates, log });
   const vaultOf = (profile: string) => profiles.startVault(profile);
   const queueSender: QueueSender = new QueueSender({ ask: services.call.bind(services), vaultOf, delegates, copies, log }, tasks);
   const dialogs = new Dialogs(window);
   const links = new PendingLinks(userData, { keychain: systemKeychain, changed, log });
-  const invitations = new Invitations({ links, installation, places, services, profiles, delegates, log });
+  const invitations = new Invitations({ links, installation, appFolders, services, profiles, delegates, log });
   const askWhereToSave = (defaultPath: string) => dialogs.askWhereToSave(defaultPath);
-  const backups = new Backups({ services, installation, networks, profiles, delegates, copies, places, key, ask, askWhereToSave, log });
+  const backups = new Backups({ services, installation, networks, profiles, delegates, copies, appFolders, key, ask, askWhereToSave, log });
   return {
     window,
     translate,
     tray,
     show,
     installation,
-    places,
+    appFolders,
     setAside: unreadable,
     services,
     logs,
@@ -307,9 +316,9 @@ function createWindowCalls(parts: Parts, languageChanged: () => void): WindowCal
 }
 
 /** Creates the logs, the task list, and the supervisor that manages the service processes. */
-function openServices(window: MainWindow, places: UserFolders, changed: () => void) {
+function openServices(window: MainWindow, appFolders: UserFolders, changed: () => void) {
   const logs = new ServiceLogs();
-  const handlers = { ...utilityProcesses.handlers, runningNodes: () => runningNodes(services, places) };
+  const handlers = { ...utilityProcesses.handlers, runningNodes: () => runningNodes(services, appFolders) };
   const services: Services = new Services({ ...utilityProcesses, handlers }, logs, () => {
     window.notify('services.changed', {});
     // The answer of `app.get` includes the state of each network, and that state depends on the network's services.
@@ -400,16 +409,16 @@ async function listRunningWork({ networks, services, collecting, lock }: Parts):
 }
 
 /** Removes the unfinished folders that the previous run of the app left behind. */
-function clearInterruptedWork({ installation, places, backups, log, setAside }: Parts): void {
+function clearInterruptedWork({ installation, appFolders, backups, log, setAside }: Parts): void {
   const logFailure = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
   backups.clearInterrupted().catch(logFailure);
   // Skip the remaining clean-up if the installation file was unreadable and has been renamed.
   // Without that file, leftover folders cannot be distinguished from folders in use.
   if (setAside !== null) return;
-  forgetUnfinishedSample({ installation, places });
+  forgetUnfinishedSample({ installation, appFolders });
   for (const folder of ['profiles', 'networks', 'validators'] as const)
     clearUnfinished(
-      places[folder],
+      appFolders[folder],
       installation.state[folder].map(({ id }) => id),
     ).catch(logFailure);
 }

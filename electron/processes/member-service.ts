@@ -34,7 +34,7 @@ export function prepareHosting({ home, key, artifactFolder }: z.infer<typeof hom
   routeToRunningNodes(main);
   const warnings: MemberContext['warnings'] = new Map();
   const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
-  const place = {
+  const homeConfig = {
     home,
     lock: { key },
     artifactFolder,
@@ -43,7 +43,7 @@ export function prepareHosting({ home, key, artifactFolder }: z.infer<typeof hom
     onUnreadable: logError,
     ...sealingTask(home, host),
   };
-  return { host, warnings, place, logError };
+  return { host, warnings, homeConfig, logError };
 }
 
 /**

@@ -25,7 +25,7 @@ export interface Condition {
 
 export interface ConditionRow {
   /** The position of the requested column. Null for the extra row with the conditions that all numeric columns share. */
-  readonly place: number | null;
+  readonly slotIndex: number | null;
   readonly slot: Slot;
   readonly name: string;
   readonly conditions: readonly Condition[];
@@ -73,13 +73,13 @@ export function conditionRows(
     const conditions = conditionsOf(slot, own, wording);
     // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
     const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
-    return { place: slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
+    return { slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
   });
   const [slot] = numbers;
   if (slot === undefined || shared.length === 0) return rows;
   const fewest = shared.map((group) => group.reduce((a, b) => (Number(b.tried?.found) < Number(a.tried?.found) ? b : a)));
   const name = wording.t(numbers.length === requirement.slots.length ? 'row.all' : 'row.numbers');
-  return [...rows, { place: null, slot, name, conditions: conditionsOf(slot, fewest, wording) }];
+  return [...rows, { slotIndex: null, slot, name, conditions: conditionsOf(slot, fewest, wording) }];
 }
 
 function isSame(a: Claim, b: Claim): boolean {

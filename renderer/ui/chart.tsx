@@ -37,12 +37,12 @@ const captionOf = ({ label, unit = '' }: Pick<ChartProps, 'label' | 'unit'>) => 
 
 /** The chart is as wide as its parent. */
 export function Chart(props: ChartProps) {
-  const { place, legend } = usePlot({ ...props, unit: unitForPeople(props.unit ?? '') });
+  const { plotArea, legend } = usePlot({ ...props, unit: unitForPeople(props.unit ?? '') });
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>{captionOf(props)}</figcaption>
       <div role="img" aria-label={props.description}>
-        <div ref={place} className={styles.place} />
+        <div ref={plotArea} className={styles.plotArea} />
         <div ref={legend} className={styles.legend} />
       </div>
     </figure>
@@ -61,14 +61,14 @@ export interface PeriodChartProps extends ChartProps {
 /** A chart of reduced height, on which the user selects a time range by dragging. */
 export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
   const unit = unitForPeople(props.unit ?? '');
-  const { place } = usePlot({ ...props, unit }, (range) => onPeriod(...range));
+  const { plotArea } = usePlot({ ...props, unit }, (range) => onPeriod(...range));
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
         <span>{captionOf(props)}</span>
         <span className={styles.action}>{action}</span>
       </figcaption>
-      <div ref={place} className={classNames(styles.place, styles.low)} role="img" aria-label={props.description} />
+      <div ref={plotArea} className={classNames(styles.plotArea, styles.low)} role="img" aria-label={props.description} />
     </figure>
   );
 }
@@ -78,7 +78,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
   const { label, axis, at, minimum, maximum, mean, unit = '', zone, period } = props;
   const t = useTexts('ui');
   const language = useLanguage();
-  const place = useRef<HTMLDivElement>(null);
+  const plotArea = useRef<HTMLDivElement>(null);
   const legend = useRef<HTMLDivElement>(null);
   const select = useRef(onSelect);
   useEffect(() => {
@@ -87,7 +87,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
   const [start = null, end = null] = period ?? [];
   const drags = period !== undefined;
   useEffect(() => {
-    const element = place.current;
+    const element = plotArea.current;
     if (element === null) return;
     const scale = axis === 'time' ? 1000 : 1;
     const names = [
@@ -122,7 +122,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
       );
     });
   }, [label, axis, at, minimum, maximum, mean, unit, start, end, zone, drags, language, t]);
-  return { place, legend };
+  return { plotArea, legend };
 }
 
 interface Appearance {

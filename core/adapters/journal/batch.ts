@@ -232,11 +232,11 @@ export class Batch implements HoldSink {
   }
 
   #placeOf(known: KnownSeries): number {
-    if (this.series[known.place] !== known.series) {
-      known.place = this.series.push(known.series) - 1;
-      assert(known.place <= 0xffff, 'a place must fit in two bytes');
+    if (this.series[known.batchIndex] !== known.series) {
+      known.batchIndex = this.series.push(known.series) - 1;
+      assert(known.batchIndex <= 0xffff, 'a batchIndex must fit in two bytes');
     }
-    return known.place;
+    return known.batchIndex;
   }
 
   #noteReading(code: SetAside, isStored: boolean, given: SeriesName, ms: number, value: ReadingValue): void {

@@ -67,7 +67,7 @@ export interface KnownSeries {
   /** The newest segment that may hold the series. */
   segment: number;
   /** The series' index in the last batch that contained it. Caching it saves a lookup for each reading. */
-  place: number;
+  batchIndex: number;
   readings: number;
   readonly times: RecentTimes;
 }
@@ -222,7 +222,7 @@ export class SeriesRegister {
   }
 
   #begin(series: StoredSeries): KnownSeries {
-    const known = { series, segment: 0, place: 0, readings: 0, times: new RecentTimes() };
+    const known = { series, segment: 0, batchIndex: 0, readings: 0, times: new RecentTimes() };
     this.#known.set(series.name, known);
     if (listsAbove(series.name).length > 0) this.#positional.add(series.name);
     return known;

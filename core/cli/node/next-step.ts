@@ -5,8 +5,8 @@
 import { isWildcard } from '../../adapters/system/ip-addresses.ts';
 import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
+import { frontListenOf } from '../../services/company/node-endpoint.ts';
 import { isFounded, type NodeSettings } from '../../services/company/node-folder.ts';
-import { frontListenOf } from '../../services/company/node-place.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 
 export function nextStep(membership: NodeStatusView['membership'], address: string, home: string): string[] {

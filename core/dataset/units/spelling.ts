@@ -155,9 +155,9 @@ function productMeanings(text: string, title: string): readonly string[] {
   // People read `J/kg.K` as J/(kg.K). UCUM reads it from left to right, as (J/kg).K.
   if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
   const literal = factors
-    .map((factor, index) => ({ ...factor, divides: factor.sign === '/', place: index }))
+    .map((factor, index) => ({ ...factor, divides: factor.sign === '/', factorIndex: index }))
     .toSorted((left, right) => Number(left.divides) - Number(right.divides));
-  const reordered = literal.map(({ place }) => meanings[place] as readonly string[]);
+  const reordered = literal.map(({ factorIndex }) => meanings[factorIndex] as readonly string[]);
   return [...asDivisors, ...combined(literal, reordered)];
 }
 

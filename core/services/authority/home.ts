@@ -21,9 +21,9 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { cardAddress } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, authorityCard } from '../../sharing/network/network-file.ts';
 import { openOperatorKeys } from '../company/operator-keys.ts';
+import { type ListenPlan, listenSettingsOf } from '../hosting/listen-settings.ts';
 import { closing } from '../hosting/open-home.ts';
 import { type ListenSettings, readServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
-import { type ListenPlan, listenSettingsOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 

@@ -13,7 +13,7 @@ import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts'
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { Network } from '../../sharing/network/network-file.ts';
 import { authorityNodeCard } from '../company/node-cards.ts';
-import { LOOPBACK } from '../company/node-place.ts';
+import { LOOPBACK } from '../company/node-endpoint.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import type { AuthorityContext } from './context.ts';
 

@@ -138,12 +138,12 @@ export async function saveBackup(
     const sources = found.filter(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
-    const network = sources.find((source) => source.path === networkFile)?.place;
+    const network = sources.find((source) => source.path === networkFile)?.diskPath;
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
     // Copy the home's archive of finished deliveries last, so that it includes every file that has moved into it since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
-    if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
+    if (archive !== undefined) sources.push({ path: archiveFile, diskPath: archive.diskPath });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
     const inputs = [...documents, ...(await hashSources(sources, signal, progressReporter('read', options)))];
     const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...facts }, inputs, {
@@ -169,12 +169,12 @@ async function stageArchive(
   staging: Staging,
   listed: readonly { readonly path: string }[],
   signal?: AbortSignal,
-): Promise<{ place: string; counts: ArchivedCounts } | undefined> {
+): Promise<{ diskPath: string; counts: ArchivedCounts } | undefined> {
   const archive = archiveOf(home);
   if (!archive.exists) return undefined;
-  const place = await staging.placeFor(statSync(archive.path).size);
+  const diskPath = await staging.placeFor(statSync(archive.path).size);
   const loose = new Set(listed.map(({ path }) => (documentAt(path) === null ? path : documentFile(basename(path)))));
-  return { place, counts: await copyArchive(archive.path, place, { signal, loose }) };
+  return { diskPath, counts: await copyArchive(archive.path, diskPath, { signal, loose }) };
 }
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */

@@ -49,7 +49,7 @@ export type CopyRunning = (folder: string) => Promise<boolean>;
 /** A file to save, with its path in the backup and its path on disk. */
 export interface Source {
   readonly path: string;
-  readonly place: string;
+  readonly diskPath: string;
 }
 
 /** The kinds of home, including those that are saved only with their network. */
@@ -121,11 +121,11 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
  */
 async function pinFiles(sources: readonly Source[], staging: Staging): Promise<Source[]> {
   const kept: Source[] = [];
-  for (const [index, { path, place }] of sources.entries()) {
+  for (const [index, { path, diskPath }] of sources.entries()) {
     if (index % 1000 === 999) await breathe();
     // Put the link outside a dataset's folder, because that folder can be deleted as a whole.
-    const link = await staging.pin(place, path.split('/').length > 2 ? dirname(dirname(place)) : dirname(place));
-    if (link !== null) kept.push({ path, place: link });
+    const link = await staging.pin(diskPath, path.split('/').length > 2 ? dirname(dirname(diskPath)) : dirname(diskPath));
+    if (link !== null) kept.push({ path, diskPath: link });
   }
   return kept;
 }
@@ -142,10 +142,10 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     const content = await contentOfHome(home, staging);
     keys[name] = content.owner.homeKey;
     for (const input of content.documents) documents.push({ ...input, path: `${name}/${input.path}` });
-    for (const { path, place } of content.sources) {
+    for (const { path, diskPath } of content.sources) {
       const isShared = content.owner.kind === 'operator' || path.startsWith('artifacts/');
       const shared = isShared ? path : `${name}/${path}`;
-      sources.set(shared, { path: shared, place });
+      sources.set(shared, { path: shared, diskPath });
     }
   }
   for (const source of await pinFiles(existingFiles(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
@@ -158,8 +158,8 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     const ledgers = await Promise.all(validators.map((name) => filesIn(join(folder, name), 'ledger')));
     const ledger = await staging.placeFor(Math.max(...ledgers.map(bytesOf)));
     const isCopied = (await copyNodeLedger(folder, ledger)) || (await copyRunning(ledger));
-    if (!isCopied) await copyStopped(folder, validators, genesis.place, ledger);
-    for (const name of await namesIn(ledger)) sources.set(`ledger/${name}`, { path: `ledger/${name}`, place: join(ledger, name) });
+    if (!isCopied) await copyStopped(folder, validators, genesis.diskPath, ledger);
+    for (const name of await namesIn(ledger)) sources.set(`ledger/${name}`, { path: `ledger/${name}`, diskPath: join(ledger, name) });
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
 }
@@ -222,8 +222,8 @@ async function waitForImports(home: string, documents: readonly string[]): Promi
 /** Lists the files of a member's home, excluding the encrypted documents. */
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
   await waitForImports(home, [...documents.keys()]);
-  const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
-  if (existsSync(join(home, delegateBackup))) found.push({ path: delegateBackup, place: join(home, delegateBackup) });
+  const found: Source[] = [{ path: networkFile, diskPath: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
+  if (existsSync(join(home, delegateBackup))) found.push({ path: delegateBackup, diskPath: join(home, delegateBackup) });
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
       // An interrupted import counts as complete if the dataset's document was saved.
@@ -231,7 +231,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
       const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
       if (name !== folder && !documents.has(`dataset-${name}`)) continue;
       for (const file of await namesIn(join(home, kind, folder)))
-        found.push({ path: `${kind}/${name}/${file}`, place: join(home, kind, folder, file) });
+        found.push({ path: `${kind}/${name}/${file}`, diskPath: join(home, kind, folder, file) });
     }
   return found;
 }
@@ -242,16 +242,16 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
   // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
-      const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
-      return place === undefined ? [] : [{ path, place }];
+      const diskPath = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
+      return diskPath === undefined ? [] : [{ path, diskPath }];
     });
   if (kind === 'validator') return existingFiles(home, [serviceFile, 'genesis.json']);
   const found = existingFiles(home, [networkFile]);
   const database = `${kind}.sqlite`;
   if (existsSync(join(home, database))) {
-    const place = await staging.placeFor(bytesOf(existingFiles(home, [database])));
-    await copyServiceDatabase(join(home, database), place);
-    found.push({ path: database, place });
+    const diskPath = await staging.placeFor(bytesOf(existingFiles(home, [database])));
+    await copyServiceDatabase(join(home, database), diskPath);
+    found.push({ path: database, diskPath });
   }
   const description = await descriptionIn(home);
   const { artifactsFolder, card } = description;
@@ -259,14 +259,17 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
   if (artifactsFolder !== undefined) {
     const folder = artifactsOf(home, artifactsFolder);
     found.push(
-      ...(await filesIn(dirname(folder), basename(folder))).map(({ path, place }) => ({ path: `artifacts/${basename(path)}`, place })),
+      ...(await filesIn(dirname(folder), basename(folder))).map(({ path, diskPath }) => ({
+        path: `artifacts/${basename(path)}`,
+        diskPath,
+      })),
     );
   }
   // A restored proxy keeps the proving keys inside its own home, so the saved `service.json` must point to that folder.
   const restored = artifactsFolder === undefined ? description : { ...description, artifactsFolder: 'artifacts' };
-  const place = await staging.placeFor(0);
-  await writing(place, () => writeFile(place, `${JSON.stringify(restored, null, 2)}\n`));
-  return [...found, { path: serviceFile, place }, ...(await filesIn(home, 'ciphertexts'))];
+  const diskPath = await staging.placeFor(0);
+  await writing(diskPath, () => writeFile(diskPath, `${JSON.stringify(restored, null, 2)}\n`));
+  return [...found, { path: serviceFile, diskPath }, ...(await filesIn(home, 'ciphertexts'))];
 }
 
 /**
@@ -274,11 +277,11 @@ async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>,
  * For example, a node's spare validators and storage nodes have no genesis document or network file.
  */
 function existingFiles(folder: string, paths: readonly string[]): Source[] {
-  return paths.map((path) => ({ path, place: join(folder, path) })).filter(({ place }) => existsSync(place));
+  return paths.map((path) => ({ path, diskPath: join(folder, path) })).filter(({ diskPath }) => existsSync(diskPath));
 }
 
 function bytesOf(sources: readonly Source[]): number {
-  return sources.reduce((sum, { place }) => sum + (statSync(place, { throwIfNoEntry: false })?.size ?? 0), 0);
+  return sources.reduce((sum, { diskPath }) => sum + (statSync(diskPath, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /** Lists the homes in the folder of a network or a node. */
@@ -288,7 +291,7 @@ export async function homesIn(folder: string): Promise<string[]> {
 }
 
 async function filesIn(home: string, folder: string): Promise<Source[]> {
-  return (await namesIn(join(home, folder))).map((name) => ({ path: `${folder}/${name}`, place: join(home, folder, name) }));
+  return (await namesIn(join(home, folder))).map((name) => ({ path: `${folder}/${name}`, diskPath: join(home, folder, name) }));
 }
 
 /** Returns an empty list if the folder does not exist. */

@@ -24,17 +24,17 @@ export async function hashSources(
   signal: AbortSignal | undefined,
   onProgress: (done: number, total: number) => void,
 ): Promise<BackupInput[]> {
-  const sizes = sources.map(({ place }) => statSync(place, { throwIfNoEntry: false })?.size ?? 0);
+  const sizes = sources.map(({ diskPath }) => statSync(diskPath, { throwIfNoEntry: false })?.size ?? 0);
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const inputs: BackupInput[] = [];
   let done = 0;
-  for (const [index, { path, place }] of sources.entries()) {
+  for (const [index, { path, diskPath }] of sources.entries()) {
     // Yield to the event loop, so that the process notices if the user cancels.
     if (index % 100 === 0) await breathe();
     const isSmall = (sizes[index] as number) <= smallBytes;
     const hash = createHash('sha256');
     let size = 0;
-    for await (const piece of (isSmall && readOrNull(place)) || fileSource(place)) {
+    for await (const piece of (isSmall && readOrNull(diskPath)) || fileSource(diskPath)) {
       signal?.throwIfAborted();
       hash.update(piece);
       size += piece.length;
@@ -45,7 +45,7 @@ export async function hashSources(
       path,
       size,
       sha256: `0x${hash.digest('hex')}`,
-      bytes: () => (isSmall ? [readFileSync(place)] : createReadStream(place)),
+      bytes: () => (isSmall ? [readFileSync(diskPath)] : createReadStream(diskPath)),
     });
   }
   return inputs;

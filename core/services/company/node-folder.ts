@@ -11,7 +11,7 @@ import { say } from '../../base/sentence.ts';
 import { type NodeCard, nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeValidatorsMax } from '../../sharing/nodes/layout.ts';
 import { jsonIn } from './files.ts';
-import { nodeEndpointSchema } from './node-place.ts';
+import { nodeEndpointSchema } from './node-endpoint.ts';
 
 export const FORMER_ENDPOINTS_MAX = 7;
 

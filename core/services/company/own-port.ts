@@ -4,8 +4,8 @@
  */
 import { resolve } from 'node:path';
 import { addLocalRoute } from '../../adapters/http/connection/local-routes.ts';
+import { originOf } from './node-endpoint.ts';
 import { isNode, readNode } from './node-folder.ts';
-import { originOf } from './node-place.ts';
 
 /**
  * Redirects this process's connections to the node in `home` to its local port.

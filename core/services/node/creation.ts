@@ -26,7 +26,6 @@ import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/ca
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { publicKeysOf } from '../authority/keys.ts';
 import { putJson, textIn } from '../company/files.ts';
-import { FORMER_ENDPOINTS_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
 import {
   checkEndpoint,
   defaultPorts,
@@ -36,7 +35,8 @@ import {
   type NodeEndpoint,
   originOf,
   settingsInvalid,
-} from '../company/node-place.ts';
+} from '../company/node-endpoint.ts';
+import { FORMER_ENDPOINTS_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
 import { withDocuments } from '../hosting/open-home.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { type Certificates, certificatesDocument, certificatesIn, certifyHost, withHost } from './certificates.ts';

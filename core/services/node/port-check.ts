@@ -2,7 +2,7 @@
 import { hostToBind, listenFailureOf } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { frontListenOf, type NodeEndpoint } from '../company/node-place.ts';
+import { frontListenOf, type NodeEndpoint } from '../company/node-endpoint.ts';
 
 /** Returns the error that opening the port would cause, or null if the port can be opened. */
 export async function portRefusal(endpoint: NodeEndpoint): Promise<AppError | null> {

@@ -11,8 +11,8 @@ import { nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { dutiesIn, readChainState } from '../company/duties.ts';
 import { putJson, textIn } from '../company/files.ts';
+import { LOOPBACK, listenHostOf, nodeEndpointSchema, originOf } from '../company/node-endpoint.ts';
 import { endpointHome, foundedFile, foundersValidators, type NodeSettings, validatorHomes } from '../company/node-folder.ts';
-import { LOOPBACK, listenHostOf, nodeEndpointSchema, originOf } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
 
 export const frontFile = 'front/front.json';

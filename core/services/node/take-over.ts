@@ -10,7 +10,7 @@ import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type AuthorityCard, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { textIn } from '../company/files.ts';
-import { settingsInvalid } from '../company/node-place.ts';
+import { settingsInvalid } from '../company/node-endpoint.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
 import { authorityKeysIn } from './homes.ts';
 

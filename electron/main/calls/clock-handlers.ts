@@ -8,13 +8,13 @@ import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
 import type { MainHandlers } from './call-routing.ts';
 
-export function clockHandlers({ installation, places }: { installation: Installation; places: UserFolders }): MainHandlers {
+export function clockHandlers({ installation, appFolders }: { installation: Installation; appFolders: UserFolders }): MainHandlers {
   const folders = () => {
     const { profiles, networks, validators } = installation.state;
     return [
-      ...profiles.map(({ id }) => places.profile(id)),
-      ...networks.map(({ id }) => places.network(id)),
-      ...validators.map(({ id }) => places.validator(id)),
+      ...profiles.map(({ id }) => appFolders.profile(id)),
+      ...networks.map(({ id }) => appFolders.network(id)),
+      ...validators.map(({ id }) => appFolders.validator(id)),
     ];
   };
   return {

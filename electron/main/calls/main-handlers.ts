@@ -61,7 +61,7 @@ import type { ChosenFiles } from './file-tokens.ts';
 interface HandlerParts extends GatewayPorts {
   readonly window: MainWindow;
   readonly installation: Installation;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   readonly services: Services;
   readonly logs: ServiceLogs;
   readonly tasks: Tasks;
@@ -229,7 +229,7 @@ function lockHandlers(parts: HandlerParts): MainHandlers {
 }
 
 function profileHandlers(parts: HandlerParts): MainHandlers {
-  const { installation, services, networks, profiles, places, backups, files } = parts;
+  const { installation, services, networks, profiles, appFolders, backups, files } = parts;
   return {
     'profile.create': ({ network, ...newcomer }, context) =>
       'invitation' in network ? parts.invitations.join(network.invitation, newcomer, context) : profiles.create(newcomer, network, context),
@@ -246,11 +246,11 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
       installation.updateProfile(profileId, { name });
       return buildAppView(parts);
     },
-    'network.file': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
+    'network.file': async () => viewOfNetworkFile(await readNetworkText(join(appFolders.profile(profiles.activeId()), 'network.json'))),
     'share.networkCodes': ({ shareId }) => networkCodesOf(installation, shareId),
     'profile.showPhrase': () => profiles.showPhrase(),
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
-    'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, places }, context),
+    'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, appFolders }, context),
     'backup.save': (_, context) => backups.save(context),
     'backup.restore': ({ file }, context) => backups.restore(files.get(file).path, context),
   };

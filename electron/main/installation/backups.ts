@@ -34,7 +34,7 @@ export interface BackupPorts {
   readonly profiles: Profiles;
   readonly delegates: Delegates;
   readonly copies: Copies;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   askWhereToSave(suggestion: string): Promise<string | null>;
@@ -52,18 +52,18 @@ export class Backups {
 
   /** Backs up the active profile, together with its delegate (the second home, which runs its feeds and subscriptions). */
   async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
-    const { installation, profiles, delegates, places } = this.#ports;
+    const { installation, profiles, delegates, appFolders } = this.#ports;
     const id = profiles.activeId();
-    const homes = () => ({ ...this.#home(places.profile(id)), ...(delegates.has(id) && this.#delegate(id)) });
+    const homes = () => ({ ...this.#home(appFolders.profile(id)), ...(delegates.has(id) && this.#delegate(id)) });
     const saved = await this.#mutex(() => this.#save(installation.profile(id).name, homes, context));
     if (saved.saved) installation.updateProfile(id, { lastBackupAtMs: Date.now() });
     return saved;
   }
 
   async saveNetwork(id: string, context: CallContext): Promise<ResponseOf<'ownNetwork.saveBackup'>> {
-    const { installation, networks, places } = this.#ports;
+    const { installation, networks, appFolders } = this.#ports;
     const copyLedger = ({ folder }: { readonly folder: string }) => networks.copyLedger(id, folder);
-    const saved = await this.#save(networks.nameOf(id), () => this.#home(places.network(id)), context, { copyLedger });
+    const saved = await this.#save(networks.nameOf(id), () => this.#home(appFolders.network(id)), context, { copyLedger });
     if (saved.saved) installation.updateNetwork(id, { lastBackupAtMs: Date.now() });
     return saved;
   }
@@ -94,12 +94,12 @@ export class Backups {
 
   /** Restores a backup file. The file's content decides whether the result is a new profile or a local network. */
   async restore(file: string, context: CallContext): Promise<ResponseOf<'backup.restore'>> {
-    const { networks, places, log } = this.#ports;
+    const { networks, appFolders, log } = this.#ports;
     this.#ports.key();
     const passphrase = await this.#passphrase(false);
     if (passphrase === null) throw cancelled();
     const id = newLocalId();
-    const request = { ...this.#home(places.profile(id)), ...this.#delegate(id), network: places.network(id), file, passphrase };
+    const request = { ...this.#home(appFolders.profile(id)), ...this.#delegate(id), network: appFolders.network(id), file, passphrase };
     type Restored = { groups: number[] | null; createdAtMs: number };
     const { groups, createdAtMs } = await askOnce<Restored>('backup', 'restore', request, { ...context, log });
     if (groups === null) return this.#takeIn(id, file, createdAtMs);
@@ -107,7 +107,7 @@ export class Backups {
       await networks.takeIn(id, groups, createdAtMs);
       this.#ports.installation.updateNetwork(id, { restoredFromMs: createdAtMs });
     } catch (error) {
-      await rm(places.network(id), { recursive: true, force: true });
+      await rm(appFolders.network(id), { recursive: true, force: true });
       throw error;
     }
     await networks.start(id, context);
@@ -116,10 +116,10 @@ export class Backups {
 
   /** Adds a restored profile folder to the installation, and makes that profile active. */
   async #takeIn(profileId: string, file: string, lastBackupAtMs: number): Promise<{ readonly profileId: string }> {
-    const { services, installation, networks, profiles, places } = this.#ports;
+    const { services, installation, networks, profiles, appFolders } = this.#ports;
     try {
       const vault = await profiles.startVault(profileId);
-      const networkFile = await readNetworkText(join(places.profile(profileId), 'network.json'));
+      const networkFile = await readNetworkText(join(appFolders.profile(profileId), 'network.json'));
       const { roles } = summaryResponse.parse(await services.call(vault, 'summary', {}));
       installation.update({
         profiles: [
@@ -142,7 +142,7 @@ export class Backups {
       });
     } catch (error) {
       await services.stop(vaultId(profileId));
-      await rm(places.profile(profileId), { recursive: true, force: true });
+      await rm(appFolders.profile(profileId), { recursive: true, force: true });
       throw error;
     }
     if (this.#ports.delegates.has(profileId)) await this.#ports.delegates.of(profileId);
@@ -153,16 +153,16 @@ export class Backups {
 
   /** Removes the leftovers of an interrupted restore. Call it once at startup. */
   async clearInterrupted(): Promise<void> {
-    const { profiles, networks } = this.#ports.places;
+    const { profiles, networks } = this.#ports.appFolders;
     for (const folder of [profiles, networks]) await clearInterruptedRestores(folder);
   }
 
   #home(home: string) {
-    return { home, key: this.#ports.key(), artifactFolder: this.#ports.places.artifacts };
+    return { home, key: this.#ports.key(), artifactFolder: this.#ports.appFolders.artifacts };
   }
 
   #delegate(profile: string) {
-    const { home, key } = this.#home(this.#ports.places.profile(profile));
+    const { home, key } = this.#home(this.#ports.appFolders.profile(profile));
     return { delegate: { home: delegateHome(home), key: delegateKey(key, profile) } };
   }
 

@@ -36,7 +36,7 @@ type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 interface InvitationPorts {
   readonly links: PendingLinks;
   readonly installation: Installation;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   readonly services: Pick<Services, 'call'>;
   readonly profiles: Pick<Profiles, 'startVault' | 'create'>;
   readonly delegates: Pick<Delegates, 'of' | 'funded'>;
@@ -236,12 +236,12 @@ export class Invitations {
   }
 
   async #profilesIn(networkFile: string): Promise<string[]> {
-    const { installation, places, log } = this.#ports;
+    const { installation, appFolders, log } = this.#ports;
     const wanted = await networkIdentity(networkFile);
     const found: string[] = [];
     for (const { id } of installation.state.profiles) {
       try {
-        if ((await networkIdentity(await readNetworkText(join(places.profile(id), 'network.json')))) === wanted) found.push(id);
+        if ((await networkIdentity(await readNetworkText(join(appFolders.profile(id), 'network.json')))) === wanted) found.push(id);
       } catch (error) {
         if (!isAppError(error)) throw error;
         log(`a damaged profile cannot take the invitation: ${error.code}`);

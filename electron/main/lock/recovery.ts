@@ -20,7 +20,7 @@ export type SpareRequest = { readonly homes: string[] } & ({ phrase: string } | 
 
 export interface RecoveryPorts {
   readonly installation: Installation;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   /**
    * Tries to open the homes' spare keys with a phrase or a backup.
@@ -97,10 +97,10 @@ export class Recovery {
    * Folders left from before "Start over" are excluded, because they have another sealing key.
    */
   #homes(): string[] {
-    const { installation, places } = this.#ports;
+    const { installation, appFolders } = this.#ports;
     const { profiles, networks } = installation.state;
-    const operatorOf = (id: string) => networkFolders(places.network(id), { proxies: 0, groups: [] }).operator;
-    return [...profiles.map(({ id }) => places.profile(id)), ...networks.map(({ id }) => operatorOf(id))];
+    const operatorOf = (id: string) => networkFolders(appFolders.network(id), { proxies: 0, groups: [] }).operator;
+    return [...profiles.map(({ id }) => appFolders.profile(id)), ...networks.map(({ id }) => operatorOf(id))];
   }
 }
 

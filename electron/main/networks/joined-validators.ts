@@ -55,7 +55,7 @@ export class JoinedValidators {
 
   /** Creates and starts a validator. A failure leaves no files. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
   async join({ network, host }: RequestOf<'validator.join'>, { onProgress }: CallContext): Promise<ResponseOf<'validator.join'>> {
-    const { services, installation, places, networks, networkText } = this.#ports;
+    const { services, installation, appFolders, networks, networkText } = this.#ports;
     const networkFile = 'own' in network ? await networks.networkFile(network.own) : await networkText(network.file);
     const { name: networkName } = (await networkOf(networkFile)).network;
     const networkId = await networks.idOfFile(networkFile);
@@ -67,7 +67,7 @@ export class JoinedValidators {
       installation.update({ validators: [...installation.state.validators, { id, networkName, networkId, listed, wanted: true }] });
       return { validatorId: id, listed };
     };
-    return whileMaking(places.validator(id), make, () => services.stop(serviceId(id)));
+    return whileMaking(appFolders.validator(id), make, () => services.stop(serviceId(id)));
   }
 
   /**
@@ -107,15 +107,15 @@ export class JoinedValidators {
   /** Stops a validator and deletes its folder, including its keys. @throws AppError `VALIDATOR_UNKNOWN` */
   async remove(id: string): Promise<void> {
     await this.stop(id);
-    const { installation, places } = this.#ports;
-    await whileForgetting(places.validator(id), () =>
+    const { installation, appFolders } = this.#ports;
+    await whileForgetting(appFolders.validator(id), () =>
       installation.update({ validators: installation.state.validators.filter((known) => known.id !== id) }),
     );
   }
 
   /** Returns the text of the file that the operator needs in order to add this validator. */
   file(id: string): Promise<string> {
-    return textFile(join(this.#ports.places.validator(id), 'validator.json'), say`the file of a validator`);
+    return textFile(join(this.#ports.appFolders.validator(id), 'validator.json'), say`the file of a validator`);
   }
 
   /** Starts the validators that should run. Call it after the app is unlocked. */
@@ -137,12 +137,12 @@ export class JoinedValidators {
   }
 
   #plan(id: string, joining?: Joining): ServicePlan {
-    const { places, serviceKey, onEvent } = this.#ports;
+    const { appFolders, serviceKey, onEvent } = this.#ports;
     return {
       id: serviceId(id),
       kind: 'validator',
       belongsTo: null,
-      configuration: () => ({ homes: [places.validator(id)], key: serviceKey(), ...(joining === undefined ? {} : { joining }) }),
+      configuration: () => ({ homes: [appFolders.validator(id)], key: serviceKey(), ...(joining === undefined ? {} : { joining }) }),
       peers: [],
       onEvent: (event, value) => onEvent(serviceId(id), event, value),
     };

@@ -32,7 +32,7 @@ import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
 export interface NetworkPorts {
   readonly services: Services;
   readonly installation: Installation;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   key(): Uint8Array;
   /** Like `key`, returns the key that encrypts the app's secrets. Use it for services that may run while the app is locked. */
   serviceKey(): Uint8Array;
@@ -84,9 +84,9 @@ export class Networks {
    * Creates and starts a network that this company runs alone, as one node. Returns the network's id. A failed creation leaves no files.
    */
   async host(node: OperatorRequest<'ownNetwork.foundNode'>, context: CallContext): Promise<string> {
-    const { services, places } = this.#ports;
+    const { services, appFolders } = this.#ports;
     const id = newLocalId();
-    const home = places.network(id);
+    const home = appFolders.network(id);
     const make = async () => {
       await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.foundNode', node, scaled(context, 0, 0.85)));
       const { name, development } = (await networkOf(await readNetworkText(networkFileIn(home)))).network;
@@ -103,7 +103,7 @@ export class Networks {
    * `plan.tls` holds file paths, not the window's file tokens. A failure leaves no files.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
-    const { services, places } = this.#ports;
+    const { services, appFolders } = this.#ports;
     const { name, host, tls, founding } = plan;
     if (founding !== undefined) {
       const invite = (operator: string) => services.call(operator, 'ownNetwork.found', { name, addresses: founding.founders }, context);
@@ -111,7 +111,7 @@ export class Networks {
     }
     const id = newLocalId();
     const make = () => this.#build(id, plan, scaled(context, 0, 0.85));
-    await whileMaking(places.network(id), make, () => services.stop(operatorId(id)));
+    await whileMaking(appFolders.network(id), make, () => services.stop(operatorId(id)));
     await this.start(id, scaled(context, 0.85, 1));
     return id;
   }
@@ -154,7 +154,7 @@ export class Networks {
 
   /** Creates and starts a node or an authority that has not joined a network yet. A failure leaves no files. */
   async #createCompany(method: string, plan: { readonly name: string }, finish?: OperatorStep): Promise<string> {
-    const { services, places } = this.#ports;
+    const { services, appFolders } = this.#ports;
     const id = newLocalId();
     const shape = { id, groups: [], proxies: 0 };
     const make = async () => {
@@ -163,7 +163,7 @@ export class Networks {
       if (finish !== undefined) await this.#inNewOperator(id, finish);
       this.#register({ ...shape, name: plan.name, stage: 'unjoined', development: false, threshold: 0 });
     };
-    await whileMaking(places.network(id), make, () => Promise.all(this.#servers(shape).map((server) => services.stop(server.id))));
+    await whileMaking(appFolders.network(id), make, () => Promise.all(this.#servers(shape).map((server) => services.stop(server.id))));
     return id;
   }
 
@@ -211,7 +211,7 @@ export class Networks {
   }
 
   #isNode(id: string): boolean {
-    return holdsNode(this.#ports.places.network(id));
+    return holdsNode(this.#ports.appFolders.network(id));
   }
 
   /**
@@ -256,8 +256,8 @@ export class Networks {
 
   /** Runs the process for scheduled backups if the network runs and has a schedule, and stops it otherwise. */
   async followSchedule(id: string): Promise<void> {
-    const { services, installation, places } = this.#ports;
-    const home = places.network(id);
+    const { services, installation, appFolders } = this.#ports;
+    const home = appFolders.network(id);
     if (!hasSchedule(home) || services.stateOf(`pkg-${id}`) === 'stopped' || !this.#record(id).wanted)
       return services.stop(schedulerId(id));
     await services.startAnew({
@@ -286,8 +286,8 @@ export class Networks {
    * Then asks the operator process to apply any changes in the network file. That process also sends new members their starting coins.
    */
   #catchUp(id: string): void {
-    const { services, installation, places, log } = this.#ports;
-    if (services.stateOf(`pkg-${id}`) === 'stopped' || !existsSync(networkFileIn(places.network(id)))) return;
+    const { services, installation, appFolders, log } = this.#ports;
+    if (services.stateOf(`pkg-${id}`) === 'stopped' || !existsSync(networkFileIn(appFolders.network(id)))) return;
     const work = async () => {
       if (this.#record(id).stage === 'unjoined') {
         const { name, development } = (await networkOf(await this.networkFile(id))).network;
@@ -331,8 +331,8 @@ export class Networks {
   /** Stops a network and deletes its folder, including its chain and keys. @throws AppError `NETWORK_UNKNOWN` */
   async remove(id: string): Promise<void> {
     await this.stop(id);
-    const { installation, places } = this.#ports;
-    await whileForgetting(places.network(id), () =>
+    const { installation, appFolders } = this.#ports;
+    await whileForgetting(appFolders.network(id), () =>
       installation.update({ networks: installation.state.networks.filter((known) => known.id !== id) }),
     );
   }
@@ -405,8 +405,8 @@ export class Networks {
 
   /** Registers a network after a backup has been restored into the network's folder. @throws AppError `NETWORK_HERE_ALREADY` */
   async takeIn(id: string, groups: readonly number[], lastBackupAtMs: number): Promise<void> {
-    const { installation, places } = this.#ports;
-    const text = await readNetworkText(networkFileIn(places.network(id)));
+    const { installation, appFolders } = this.#ports;
+    const text = await readNetworkText(networkFileIn(appFolders.network(id)));
     const { network } = await networkOf(text);
     const known = await this.idOfFile(text);
     if (known !== null) throw hereAlready(this.nameOf(known));
@@ -417,7 +417,7 @@ export class Networks {
       name,
       development,
       threshold,
-      proxies: existsSync(join(places.network(id), 'proxy-1')) ? proxies.length : 0,
+      proxies: existsSync(join(appFolders.network(id), 'proxy-1')) ? proxies.length : 0,
       groups: [...groups],
       stage: 'ready',
       wanted: true,
@@ -427,7 +427,7 @@ export class Networks {
     const identity = await networkIdentity(text);
     const onIt = new Set<string>();
     for (const profile of installation.state.profiles) {
-      const own = await readNetworkText(join(places.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a damaged profile must not block the restore
+      const own = await readNetworkText(join(appFolders.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a damaged profile must not block the restore
       if (own === identity) onIt.add(profile.id);
     }
     installation.update({
@@ -439,7 +439,7 @@ export class Networks {
   /** Returns the text of the network file. */
   networkFile(id: string): Promise<string> {
     this.#record(id);
-    return textFile(networkFileIn(this.#ports.places.network(id)), say`the file of this network`);
+    return textFile(networkFileIn(this.#ports.appFolders.network(id)), say`the file of this network`);
   }
 
   /** Returns the id of the network that the given network file describes. Returns null if this installation does not run that network. */
@@ -459,7 +459,7 @@ export class Networks {
 
   /** @throws AppError `NETWORK_UNKNOWN` */
   homeOf(id: string): string {
-    return this.#ports.places.network(this.#record(id).id);
+    return this.#ports.appFolders.network(this.#record(id).id);
   }
 
   nameOf(id: string): string {
@@ -477,7 +477,7 @@ export class Networks {
   }
 
   #operator(id: string, proxies: number): ServicePlan {
-    const home = this.#ports.places.network(id);
+    const home = this.#ports.appFolders.network(id);
     return {
       id: operatorId(id),
       kind: 'operator',
@@ -492,17 +492,17 @@ export class Networks {
   }
 
   #servers({ id, groups, proxies }: Pick<NetworkRecord, 'id' | 'groups' | 'proxies'>): ServicePlan[] {
-    const { services, installation, places } = this.#ports;
+    const { services, installation, appFolders } = this.#ports;
     const onEvent = (service: string, event: string, value: unknown) => {
       if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
       // Earlier backups lack the authority's new share, so the app asks for a new backup.
       if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
       // A company that runs the network alone makes and approves every proposal itself, so it needs no notification.
-      if (event === 'approval-needed' && holdsLoneNode(places.network(id))) return;
+      if (event === 'approval-needed' && holdsLoneNode(appFolders.network(id))) return;
       this.#ports.onEvent(service, event, value);
     };
-    if (this.#isNode(id)) return nodeServices(id, places.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });
-    const folders = networkFolders(places.network(id), { groups, proxies });
+    if (this.#isNode(id)) return nodeServices(id, appFolders.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });
+    const folders = networkFolders(appFolders.network(id), { groups, proxies });
     const server = (kind: ServicePlan['kind'], name: string, homes: readonly string[]): ServicePlan => ({
       id: name,
       kind,

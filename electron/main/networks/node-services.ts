@@ -33,9 +33,9 @@ export function holdsLoneNode(home: string): boolean {
 }
 
 /** Returns the folders of the nodes that members can reach now, because their front is running. */
-export function runningNodes(services: Pick<Services, 'views'>, places: UserFolders): string[] {
+export function runningNodes(services: Pick<Services, 'views'>, appFolders: UserFolders): string[] {
   const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
-  return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));
+  return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : appFolders.network(belongsTo)));
 }
 
 /** Returns the numbers in the names of the storage nodes' homes. */

@@ -26,7 +26,7 @@ import { holdsNode, storageNumbersIn } from './node-services.ts';
 interface WatchPorts {
   readonly services: Services;
   readonly installation: Installation;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   notify(notice: object): void;
   log(line: string): void;
 }
@@ -65,8 +65,8 @@ export function watchNetworks(ports: WatchPorts): void {
   new ServiceScheduler(({ event }) => ports.log(event)).start().repeat('networks-not-watched', sampleMs, poll, { onFailure });
 }
 
-function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
-  const isNode = holdsNode(places.network(id));
+function partsOf({ services, appFolders }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
+  const isNode = holdsNode(appFolders.network(id));
   // A node's authority and storage are reached through its front process, so they count as down while the front is down.
   const front = isNode ? services.stateOf(`front-${id}`) : 'running';
   const numbered = (kind: NetworkPart['kind'], length: number) => Array.from({ length }, (_, index) => ({ kind, number: index + 1 }));
@@ -82,7 +82,7 @@ async function recordDowntime(ports: WatchPorts, network: NetworkRecord): Promis
   const parts = partsOf(ports, network);
   // A network that is starting, or waits for the first unlock, has no failure to record.
   if (parts.some(({ state }) => state === 'starting') || parts.every(({ state }) => state === 'stopped')) return;
-  const home = ports.places.network(network.id);
+  const home = ports.appFolders.network(network.id);
   const down = parts.filter(({ state }) => state !== 'running').map(({ part }) => part);
   const spans = withSample(await lastDayOf(home), down, Date.now(), 4 * sampleMs);
   await writeFileAtomically(dayFile(home), utf8(JSON.stringify(spans)));
@@ -91,7 +91,7 @@ async function recordDowntime(ports: WatchPorts, network: NetworkRecord): Promis
 async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Sentence[]> {
   const parts = partsOf(ports, network);
   const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
-  const home = ports.places.network(network.id);
+  const home = ports.appFolders.network(network.id);
   // All storage nodes of a company's node share one process, so ask that process about each of them by index.
   const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
   const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));

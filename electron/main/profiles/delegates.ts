@@ -24,7 +24,7 @@ export interface DelegatePorts {
   readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call'>;
   readonly installation: Installation;
   readonly profiles: Pick<Profiles, 'startVault'>;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
@@ -72,7 +72,7 @@ export class Delegates {
    * @throws AppError `DELEGATE_NOT_ENDED`
    */
   replace(profile: string): Promise<void> {
-    const { installation, places } = this.#ports;
+    const { installation, appFolders } = this.#ports;
     return this.#making(async () => {
       const { delegate } = installation.profile(profile);
       if (delegate === null) return;
@@ -81,7 +81,7 @@ export class Delegates {
       await this.#ports.beforeReplacing?.(profile);
       installation.updateProfile(profile, { delegate: null });
       await this.stop(profile);
-      const home = delegateHome(places.profile(profile));
+      const home = delegateHome(appFolders.profile(profile));
       if (existsSync(home)) await renameDurably(home, `${home}-ended-${own.number}`);
     });
   }
@@ -227,11 +227,11 @@ export class Delegates {
    * The installation file may not list it yet, if it came from a backup or if the app exited just after creating it.
    */
   #hasHome(profile: string): boolean {
-    return existsSync(join(delegateHome(this.#ports.places.profile(profile)), 'identity.sealed'));
+    return existsSync(join(delegateHome(this.#ports.appFolders.profile(profile)), 'identity.sealed'));
   }
 
   async #start(profile: string, granted?: unknown): Promise<string> {
-    const { services, installation, places, onEvent } = this.#ports;
+    const { services, installation, appFolders, onEvent } = this.#ports;
     const id = delegateId(profile);
     let grant = granted;
     await services.start({
@@ -240,9 +240,9 @@ export class Delegates {
       belongsTo: profile,
       configuration: () => {
         const configuration = {
-          home: delegateHome(places.profile(profile)),
+          home: delegateHome(appFolders.profile(profile)),
           key: this.#keyOf(profile),
-          artifactFolder: places.artifacts,
+          artifactFolder: appFolders.artifacts,
           sampleFile: installation.profile(profile).sampleMachine === null ? null : sampleFile,
           grant,
         };

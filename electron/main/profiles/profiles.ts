@@ -42,7 +42,7 @@ export interface ProfilePorts {
   readonly services: Services;
   readonly installation: Installation;
   readonly networks: Networks;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
@@ -122,7 +122,7 @@ export class Profiles {
 
   /** Starts a profile's vault, the data service and the prover. */
   async startVault(id: string, create?: { readonly networkFile: string; readonly phrase?: string }): Promise<string> {
-    const { services, places } = this.#ports;
+    const { services, appFolders } = this.#ports;
     await this.#closed.get(id);
     this.#ports.key();
     // A running vault stays usable even if the data service or the prover keeps failing.
@@ -136,9 +136,9 @@ export class Profiles {
       belongsTo: id,
       configuration: () => {
         const configuration = {
-          home: places.profile(id),
+          home: appFolders.profile(id),
           key: this.#ports.key(),
-          artifactFolder: places.artifacts,
+          artifactFolder: appFolders.artifacts,
           ...(making === undefined ? {} : { create: making }),
         };
         // Only the vault's first start creates the home. After a restart, the vault opens the existing home.
@@ -215,7 +215,7 @@ export class Profiles {
 
   /** Creates a profile, and enrols it at once if that is possible. */
   async make(profile: NewProfile | KnownProfile, { signal, onProgress }: CallContext): Promise<string> {
-    const { installation, services, places } = this.#ports;
+    const { installation, services, appFolders } = this.#ports;
     const reportProgress = (step: string, fraction: number) => {
       signal.throwIfAborted();
       onProgress({ step, fraction });
@@ -253,7 +253,7 @@ export class Profiles {
       return vault;
     };
     // If `makeHome` fails, the home is deleted. Nothing is lost: a new profile is not on the chain yet, and the user can repeat a restore.
-    const vault = await whileMaking(places.profile(id), makeHome, () => services.stop(vaultId(id)));
+    const vault = await whileMaking(appFolders.profile(id), makeHome, () => services.stop(vaultId(id)));
     if (profile.phrase !== 'entered') await this.#enrol(vault, profile, reportProgress);
     return id;
   }
@@ -280,10 +280,10 @@ export class Profiles {
 
   /** Rebuilds the profile's history from the network. The profile's vault is stopped meanwhile. Warns the user if items are missing. */
   async #rebuild(id: string, context: CallContext): Promise<void> {
-    const { places, log, warn } = this.#ports;
+    const { appFolders, log, warn } = this.#ports;
     try {
       const { missing } = await this.#whileClosed(id, () => {
-        const home = { home: places.profile(id), key: this.#ports.key(), artifactFolder: places.artifacts };
+        const home = { home: appFolders.profile(id), key: this.#ports.key(), artifactFolder: appFolders.artifacts };
         return askOnce<{ missing: string[] }>('backup', 'rebuild', home, { ...context, log });
       });
       for (const what of missing) log(`not restored: ${what}`);
@@ -325,7 +325,7 @@ export class Profiles {
    * @throws AppError `NETWORK_UNKNOWN`
    */
   async removeWithNetwork(networkId: string): Promise<void> {
-    const { installation, services, networks, places } = this.#ports;
+    const { installation, services, networks, appFolders } = this.#ports;
     const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
     const { profiles, activeProfile } = installation.state;
     // Switch to another profile first. Otherwise a call from the window would restart the vault of the profile that is being removed.
@@ -333,7 +333,7 @@ export class Profiles {
       installation.update({ activeProfile: profiles.find((profile) => !isOnIt(profile))?.id ?? null });
     for (const { id } of profiles.filter(isOnIt)) {
       await Promise.all([services.stop(vaultId(id)), this.#ports.stopDelegate(id)]);
-      await whileForgetting(places.profile(id), () =>
+      await whileForgetting(appFolders.profile(id), () =>
         installation.update({ profiles: installation.state.profiles.filter((known) => known.id !== id) }),
       );
     }

@@ -28,7 +28,7 @@ export interface SamplePorts {
   readonly installation: Installation;
   readonly networks: Networks;
   readonly profiles: Profiles;
-  readonly places: UserFolders;
+  readonly appFolders: UserFolders;
 }
 
 /**
@@ -53,12 +53,12 @@ export async function trySample(ports: SamplePorts, context: CallContext): Promi
  * Cleans up at startup if the sample's set-up was interrupted.
  * Removes the sample's network and profiles from the installation file, and marks their folders for removal.
  */
-export function forgetUnfinishedSample({ installation, places }: Pick<SamplePorts, 'installation' | 'places'>): void {
+export function forgetUnfinishedSample({ installation, appFolders }: Pick<SamplePorts, 'installation' | 'appFolders'>): void {
   const { unfinishedSample, networks, profiles, activeProfile } = installation.state;
   if (unfinishedSample === null) return;
   const others = profiles.filter(({ networkId }) => networkId !== unfinishedSample);
-  for (const profile of profiles) if (!others.includes(profile)) markUnfinished(places.profile(profile.id));
-  markUnfinished(places.network(unfinishedSample));
+  for (const profile of profiles) if (!others.includes(profile)) markUnfinished(appFolders.profile(profile.id));
+  markUnfinished(appFolders.network(unfinishedSample));
   installation.update({
     networks: networks.filter(({ id }) => id !== unfinishedSample),
     profiles: others,
@@ -69,14 +69,14 @@ export function forgetUnfinishedSample({ installation, places }: Pick<SamplePort
 
 /** Creates the buyer Carl and the owner Ada, and imports Ada's readings. */
 async function makePeople(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
-  const { services, installation, networks, profiles, places } = ports;
+  const { services, installation, networks, profiles, appFolders } = ports;
   const networkFile = await networks.networkFile(network);
   const person = { networkFile, ownNetwork: network, phrase: 'unseen', contact: 'sample' } as const;
   const consumer = await profiles.make({ ...person, name: 'Carl', realName: 'Carl', roles: ['consumer'] }, scaled(context, 0.5, 0.7));
   const owner = await profiles.make({ ...person, name: 'Ada', realName: 'Ada', roles: ['owner'] }, scaled(context, 0.7, 0.9));
   context.onProgress({ step: 'import', fraction: 0.9 });
   await nameOwner(ports, network, owner);
-  const path = await firstRows(places.sample);
+  const path = await firstRows(appFolders.sample);
   await services.call(
     await profiles.startVault(owner),
     'dataset.import',

@@ -31,9 +31,9 @@ const configShape = homeConfig.extend({
 export async function startDelegate(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { grant, sampleFile, ...home } = configShape.parse(config);
   const { main, log } = surroundings;
-  const { host, warnings, place, logError } = prepareHosting(home, surroundings);
-  if (grant !== undefined) await createDelegateHome(place, grant);
-  const store = await HomeStore.open(place.home, place.lock);
+  const { host, warnings, homeConfig, logError } = prepareHosting(home, surroundings);
+  if (grant !== undefined) await createDelegateHome(homeConfig, grant);
+  const store = await HomeStore.open(homeConfig.home, homeConfig.lock);
   const stopping = new AbortController();
   const call: Call = (name, request, caller = {}) => {
     const signal = AbortSignal.any([stopping.signal, caller.signal ?? stopping.signal]);
@@ -49,7 +49,7 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
     );
   };
   let hasStarted = false;
-  const reopening = new ReopeningProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
+  const reopening = new ReopeningProgram({ ...homeConfig, store }, { ...host, notify }, warnings, (error) => {
     if (!hasStarted) throw error;
     // Report the error and exit, so the supervisor starts a new process.
     main.notify('failed', viewOfError(error));

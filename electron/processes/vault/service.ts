@@ -46,9 +46,10 @@ const PEER_WAIT_MS = 30_000;
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { create, ...home } = configShape.parse(config);
   const workers = remoteWorkers((kind) => waitForPeer(surroundings, kind));
-  const { host, warnings, place, logError } = prepareHosting(home, surroundings, workers);
-  const opened = create === undefined ? await unlockMemberHome(place) : (await createMemberHome({ ...place, ...create })).openHome;
-  const openHome = await withLatestNetwork(opened, place, logError);
+  const { host, warnings, homeConfig, logError } = prepareHosting(home, surroundings, workers);
+  const opened =
+    create === undefined ? await unlockMemberHome(homeConfig) : (await createMemberHome({ ...homeConfig, ...create })).openHome;
+  const openHome = await withLatestNetwork(opened, homeConfig, logError);
   try {
     const reporter = collectingReporter(host, surroundings);
     const program = await openProgram(openHome, reporter.host, warnings);

@@ -51,7 +51,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   const problems = nameProblems(columns, choices);
   // A column with an invalid name is shown even if the search does not match it, because that name blocks the import.
   const found = columns.flatMap((column, index) =>
-    problems[index] !== null || matches(search, labels[index], choices[index]?.title) ? [{ column, place: index }] : [],
+    problems[index] !== null || matches(search, labels[index], choices[index]?.title) ? [{ column, columnIndex: index }] : [],
   );
   const wanted = Math.min(shown, found.length);
   useEffect(() => {
@@ -59,7 +59,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   }, [drawn, wanted]);
   const change = useCallback((index: number, choice: ColumnChoice) => onChange((before) => before.with(index, choice)), [onChange]);
   const tick = (isRecorded: boolean) => {
-    const indexes = new Set(found.flatMap(({ column, place }) => (isRowTime(column, layout) ? [] : place)));
+    const indexes = new Set(found.flatMap(({ column, columnIndex }) => (isRowTime(column, layout) ? [] : columnIndex)));
     onChange((before) => before.map((choice, index) => (indexes.has(index) ? { ...choice, isRecorded } : choice)));
   };
   return (
@@ -77,16 +77,16 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
             </tr>
           </thead>
           <tbody>
-            {found.slice(0, Math.min(drawn, shown)).map(({ column, place }) => (
+            {found.slice(0, Math.min(drawn, shown)).map(({ column, columnIndex }) => (
               <ColumnRow
-                key={place}
+                key={columnIndex}
                 column={column}
-                place={place}
+                columnIndex={columnIndex}
                 onKind={onKind}
-                label={labels[place] as string}
-                choice={choices[place] as ColumnChoice}
+                label={labels[columnIndex] as string}
+                choice={choices[columnIndex] as ColumnChoice}
                 isFixed={isRowTime(column, layout)}
-                problem={problems[place] ?? null}
+                problem={problems[columnIndex] ?? null}
                 onChange={change}
               />
             ))}
@@ -136,12 +136,12 @@ function Tools({ choices, search, onSearch, onTick }: ToolsProps) {
 }
 
 interface RowProps extends NameProps {
-  readonly place: number;
+  readonly columnIndex: number;
   readonly onChange: (index: number, choice: ColumnChoice) => void;
   readonly onKind: OnKind;
 }
 
-const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }: RowProps) {
+const ColumnRow = memo(function ColumnRow({ columnIndex, onChange, onKind, ...named }: RowProps) {
   const t = useTexts('datasets');
   const language = useLanguage();
   const { column, label, choice } = named;
@@ -152,7 +152,7 @@ const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }:
   const help = type === 'number' && isRecorded ? unitHelp(t, name, (unit ?? found).trim(), fileUnit) : '';
   return (
     <tr data-recorded={isRecorded}>
-      <NameCell {...named} onChange={(changed) => onChange(place, changed)} />
+      <NameCell {...named} onChange={(changed) => onChange(columnIndex, changed)} />
       <td className={styles.kind}>
         <Kind name={label} type={type} onChange={(kind) => onKind(id, kind)} />
       </td>
@@ -166,7 +166,7 @@ const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }:
               {...(help === '' ? {} : { help })}
               maxLength={unitLengthMax}
               isDisabled={!isRecorded}
-              onChange={(typed) => onChange(place, { ...choice, unit: typed })}
+              onChange={(typed) => onChange(columnIndex, { ...choice, unit: typed })}
             />
           </td>
           <td className={styles.chart}>{sketch.length > 0 && <Sparkline ranges={sketch} />}</td>

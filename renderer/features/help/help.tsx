@@ -23,16 +23,18 @@ export function useHelp() {
 export function Help({ children }: { readonly children: ReactNode }) {
   const t = useTexts('help');
   // `count` starts a new reader for each opening, even if the dialog is already open.
-  const [opened, setOpened] = useState<{ readonly place: HelpLocation; readonly count: number } | null>(null);
+  const [opened, setOpened] = useState<{ readonly helpLocation: HelpLocation; readonly count: number } | null>(null);
   const [route] = useLocation();
   const open = (target: HelpLocation = { page: pageForRoute(route) }) =>
-    setOpened((before) => ({ place: target, count: (before?.count ?? 0) + 1 }));
+    setOpened((before) => ({ helpLocation: target, count: (before?.count ?? 0) + 1 }));
   useEvent('app.help', ({ page }) => open(page === undefined ? undefined : { page }));
   return (
     <OpenHelp value={open}>
       <ExplainError value={(code) => open({ page: errorReference, anchor: code.toLowerCase() })}>{children}</ExplainError>
       <Dialog isOpen={opened !== null} onClose={() => setOpened(null)} title={t('title')} size="full">
-        <Suspense fallback={<Skeleton lines={5} />}>{opened !== null && <Reader key={opened.count} start={opened.place} />}</Suspense>
+        <Suspense fallback={<Skeleton lines={5} />}>
+          {opened !== null && <Reader key={opened.count} start={opened.helpLocation} />}
+        </Suspense>
       </Dialog>
     </OpenHelp>
   );

@@ -8,7 +8,7 @@ import { searchHelp } from './search.ts';
 
 const SHOWN_MAX = 50;
 
-export function SearchResults({ search, onFollow }: { readonly search: string; readonly onFollow: (place: HelpLocation) => void }) {
+export function SearchResults({ search, onFollow }: { readonly search: string; readonly onFollow: (helpLocation: HelpLocation) => void }) {
   const t = useTexts('help');
   const all = useMemo(sections, []);
   const found = searchHelp(all, search, t, true).slice(0, SHOWN_MAX);

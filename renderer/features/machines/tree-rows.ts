@@ -13,7 +13,7 @@ export interface TreeRow {
   readonly key: string;
   readonly parent: string;
   readonly level: number;
-  readonly place: number;
+  readonly siblingNumber: number;
   readonly among: number;
   /** Null for the row that loads more children of `parent`. */
   readonly item: MachineItemView | null;
@@ -38,9 +38,9 @@ export function rowsOf(loaded: ReadonlyMap<string, Page<MachineItemView>>, paren
   const rows = distinct.flatMap((item, index): TreeRow[] => {
     const key = `${parent}\0${item.id}`;
     const isOpen = item.hasChildren && loaded.has(key);
-    return [{ ...shared, key, item, isOpen, place: index + 1 }, ...(isOpen ? rowsOf(loaded, key, level + 1) : [])];
+    return [{ ...shared, key, item, isOpen, siblingNumber: index + 1 }, ...(isOpen ? rowsOf(loaded, key, level + 1) : [])];
   });
-  const more = { ...shared, key: `${parent}\0`, item: null, isOpen: false, place: distinct.length + 1 };
+  const more = { ...shared, key: `${parent}\0`, item: null, isOpen: false, siblingNumber: distinct.length + 1 };
   return items.length > 0 && items.length < total ? [...rows, more] : rows;
 }
 

@@ -94,7 +94,7 @@ export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }
                 id={`${prefix}${index}`}
                 role="treeitem"
                 aria-level={row.level}
-                aria-posinset={row.place}
+                aria-posinset={row.siblingNumber}
                 aria-setsize={row.among}
                 aria-expanded={item?.hasChildren ? row.isOpen : undefined}
                 aria-checked={item?.series ? picks.has(item.id) : undefined}
@@ -126,11 +126,11 @@ interface CellsProps {
   readonly isStale: boolean;
 }
 
-function Cells({ row: { item, isOpen, among, place }, live, isStale }: CellsProps) {
+function Cells({ row: { item, isOpen, among, siblingNumber }, live, isStale }: CellsProps) {
   const t = useTexts('machines');
   const language = useLanguage();
   const localize = useLocalizedText();
-  if (item === null) return <span className={styles.more}>{t('more', { left: formatCount(among - place + 1, language) })}</span>;
+  if (item === null) return <span className={styles.more}>{t('more', { left: formatCount(among - siblingNumber + 1, language) })}</span>;
   const { name, series, hasChildren } = item;
   const { value, note, recent } = live ?? item;
   const text = series?.kind === 'number' && value !== null ? `${localDecimal(value, language)} ${unitForPeople(series.unit ?? '')}` : value;

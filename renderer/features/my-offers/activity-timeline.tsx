@@ -30,16 +30,16 @@ export function ActivityTimeline({
 }) {
   const t = useTexts('my-offers');
   const language = useLanguage();
-  const newest = entries.map((entry, index) => ({ entry, place: index }));
+  const newest = entries.map((entry, index) => ({ entry, entryIndex: index }));
   return (
     <Stack>
       <Timeline
         label={label}
-        items={newest.map(({ entry, place }) => {
+        items={newest.map(({ entry, entryIndex }) => {
           const { event, atSeconds, transactionHash, fields } = entry;
           const tone = tones[event];
           return {
-            id: `${transactionHash} ${place}`,
+            id: `${transactionHash} ${entryIndex}`,
             title: hasText('my-offers', `event.${event}`)
               ? t(`event.${event}`, { ...fields, segment: Number(fields.segmentIndex ?? 0) + 1 })
               : event,

@@ -30,19 +30,19 @@ interface ConditionsProps {
 export function ConditionRows({ words, trial, isProved = false, belowName }: ConditionsProps) {
   const t = useTexts('open-requests');
   const rows = conditionRows(words, (key, values) => t(key, values ?? {}), useLanguage(), trial);
-  const stateOf = ({ slot, place }: ConditionRow, { claims, holds }: Condition): State | null => {
+  const stateOf = ({ slot, slotIndex }: ConditionRow, { claims, holds }: Condition): State | null => {
     if (isProved) return coverageOf({ ...words, slots: [{ ...slot, claims: [...claims] }] }).afterDelivery ? 'later' : 'proved';
     if (holds === null) return null;
     if (!holds) return 'does-not-hold';
-    return place !== null && trial?.slots[place]?.doubt ? 'doubted' : 'holds';
+    return slotIndex !== null && trial?.slots[slotIndex]?.doubt ? 'doubted' : 'holds';
   };
   return (
     <ul className={styles.rows} aria-label={t('conditions')}>
       {rows.map((row) => (
-        <li key={row.place ?? 'shared'} className={styles.row}>
+        <li key={row.slotIndex ?? 'shared'} className={styles.row}>
           <div className={styles.column}>
             <strong>{row.name}</strong>
-            {row.place !== null && belowName?.(row.place)}
+            {row.slotIndex !== null && belowName?.(row.slotIndex)}
           </div>
           <div className={styles.conditions}>
             {[...row.conditions.entries()].map(([index, condition]) => (

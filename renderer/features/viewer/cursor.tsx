@@ -149,13 +149,13 @@ function Readout({ view, at, height }: Position & { readonly view: View }) {
   const side = left < 50 ? { left: `${left}%` } : { right: `${100 - left}%` };
   return (
     <div className={styles.readout} style={{ ...side, top: `${top}%`, translate: `0 -${top}%` }}>
-      <strong>{isExact ? format.place(nearest) : t('cursor.around', { place: format.place(nearest) })}</strong>
+      <strong>{isExact ? format.position(nearest) : t('cursor.around', { place: format.position(nearest) })}</strong>
       {points.map(({ line, at: own = nearest, text }) => (
         <div key={line.key}>
           <LineName line={line} />
           <span>
             {text}
-            {(line.shift !== 0 || (line.trace?.isExact && own !== nearest)) && <small> ({format.place(own - line.shift)})</small>}
+            {(line.shift !== 0 || (line.trace?.isExact && own !== nearest)) && <small> ({format.position(own - line.shift)})</small>}
           </span>
         </div>
       ))}

@@ -152,12 +152,12 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
   const { title = view.own.name, unit = '' } = view.own.all.find(({ id }) => id === cause?.series) ?? {};
   const causeText = ({ from, to, value, bound }: NonNullable<typeof cause>) =>
     value === null || bound === null
-      ? t('cause.gap', { title, from: format.place(from), to: format.place(to) })
+      ? t('cause.gap', { title, from: format.position(from), to: format.position(to) })
       : t(value > bound ? 'cause.above' : 'cause.below', {
           title,
           bound: format.value(bound, unit),
           value: format.value(value, unit),
-          time: format.place(from),
+          time: format.position(from),
         });
   // A slow series needs a wider range to show the reading's neighbours.
   const count = view.lines.find(({ id }) => id === cause?.series)?.trace?.statistics.count ?? 0;

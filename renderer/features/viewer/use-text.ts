@@ -24,7 +24,7 @@ export function useViewFormat({ outline: { axis }, zone }: View) {
   const timeZone = zoneName(zone);
   return {
     value: (value: number, unit: string) => withUnit(formatNumber(value, language), unit),
-    place: (at: number) =>
+    position: (at: number) =>
       axis === 'time' ? momentLabel(at / 1000, locale, timeZone) : t('row', { row: formatCount(Math.round(at), language) }),
     range({ from, to }: Range): string {
       if (axis === 'row') return t('rows.range', { from: formatCount(from, language), to: formatCount(to - 1, language) });

@@ -78,16 +78,18 @@ function labelsOf(tables: readonly FoundTable[], pieces: readonly Piece[]): Read
     const [first = 0, last = 0] = ends.slice(2 * index, 2 * index + 2).map((end) => {
       return isElapsed(time) ? time.start.seconds + (end * time.step) / 10 ** time.decimals : end;
     });
-    return { place: index, from: Math.min(first, last), to: Math.max(first, last) };
+    return { pieceIndex: index, from: Math.min(first, last), to: Math.max(first, last) };
   });
   const depth = Math.max(...tables.slice(1).map(({ titles }) => titles.length));
   const titled = Array.from({ length: depth }, (_, up) => tables.map(({ titles }) => titles.at(-1 - up) ?? ''));
   const numbered = tables.map((_, index) => `table ${index + 1}`);
   const labelFor = (name: string): readonly string[] => {
-    const own = spans.filter(({ place }) => [...(pieces[place]?.names.values() ?? [])].includes(name)).toSorted((a, b) => a.from - b.from);
-    const count = (labels: readonly string[]) => new Set(own.map(({ place }) => labels[place])).size;
+    const own = spans
+      .filter(({ pieceIndex }) => [...(pieces[pieceIndex]?.names.values() ?? [])].includes(name))
+      .toSorted((a, b) => a.from - b.from);
+    const count = (labels: readonly string[]) => new Set(own.map(({ pieceIndex }) => labels[pieceIndex])).size;
     const keepsApart = (labels: readonly string[]) =>
-      [...Map.groupBy(own, ({ place }) => labels[place]).values()].every((same) =>
+      [...Map.groupBy(own, ({ pieceIndex }) => labels[pieceIndex]).values()].every((same) =>
         same.slice(1).every(({ from }, before) => from >= (same[before]?.to ?? 0) && from !== same[before]?.from),
       );
     const differing = titled.filter((labels) => count(labels) > 1).toSorted((left, right) => count(left) - count(right));

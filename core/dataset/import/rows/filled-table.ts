@@ -79,7 +79,7 @@ export async function fillTable(
   const shared = new SharedRows();
   await eachRowInOrder(recipe, room.scratch, (cells, moment) => {
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
-    const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
+    const row = isLong ? shared.rowFor(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLong ? shared.first : row);
     if (time?.kind === 'number' && moment !== null) blocks.setInteger(timeIndex, time.integer(moment));
     // Count the times that were dropped as outliers. The row may also have had no time in the file, so the count is an upper bound.
@@ -124,7 +124,7 @@ class SharedRows {
   readonly #seen = new Map<string, number>();
 
   /** Returns the output row for a reading. `next` is the first unused row. */
-  place(time: Moment | null, sensor: string, next: number): number {
+  rowFor(time: Moment | null, sensor: string, next: number): number {
     if (this.#last === undefined || time?.seconds !== this.#last?.seconds || time?.nanos !== this.#last?.nanos) {
       this.#last = time && { seconds: time.seconds, nanos: time.nanos };
       this.first = next;

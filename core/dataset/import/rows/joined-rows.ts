@@ -27,7 +27,7 @@ import { sharedTimeName, timeWriterOf } from './shared-time.ts';
 export interface JoinedFile extends Pick<RowSource, 'rows'> {
   readonly name: string;
   /** The file's index in the order in which the files were given. */
-  readonly place: number;
+  readonly fileIndex: number;
   /** The columns of the joined table that this file has. */
   readonly columns: readonly number[];
   readonly sample: readonly (readonly string[])[];
@@ -83,7 +83,7 @@ export function joinedRows(
   if (stranger !== undefined && importOptions.zone === undefined) throw otherZone(stranger.name, (zoned[0] as Part).name);
   const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
   const ordered = parts
-    .map((part, index) => ({ part, place: index, begin: beginOf(part) }))
+    .map((part, index) => ({ part, fileIndex: index, begin: beginOf(part) }))
     .toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
@@ -94,7 +94,7 @@ export function joinedRows(
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
   const leftOut = new Map<Part, readonly Sentence[]>();
-  const joined = ordered.map(({ part, place }, index): JoinedFile => {
+  const joined = ordered.map(({ part, fileIndex }, index): JoinedFile => {
     const { name, source, plan, places } = part;
     const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
@@ -108,7 +108,7 @@ export function joinedRows(
     const columns = [...places.keys()].filter((column) => places[column] !== -1);
     return {
       name,
-      place,
+      fileIndex,
       columns,
       sample: (index === 0 ? plan.layout.sample : thinned(plan.layout.sample, files.length)).map(arrange),
       rows,

@@ -144,7 +144,7 @@ function suggestionFor(survey: Survey, pair: Pair, shares: FileTest): (typeof ov
 }
 
 function byPrecedence(left: JoinedFile, right: JoinedFile): number {
-  return Number(isNamedAsRevision(left.name)) - Number(isNamedAsRevision(right.name)) || left.place - right.place;
+  return Number(isNamedAsRevision(left.name)) - Number(isNamedAsRevision(right.name)) || left.fileIndex - right.fileIndex;
 }
 
 function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question {
@@ -171,7 +171,7 @@ function asSensors(survey: Survey, shares: FileTest): Partial<RowSource> {
     [...survey.spans.values()].flatMap((own) => [...Map.groupBy(own, ({ file }) => name(file)).values()]);
   const nameOf =
     namings.find((name) => files.every(name) && !overlapIn(namesakes(name), shares, 0.5)) ??
-    (({ name, place }: JoinedFile) => `${withoutEnding(name)} (${place + 1})`);
+    (({ name, fileIndex }: JoinedFile) => `${withoutEnding(name)} (${fileIndex + 1})`);
   const extenderOf = (file: JoinedFile) => {
     const name = nameOf(file);
     return (cells: readonly string[]) => [...header.names.map((_, column) => cells[column] ?? ''), name];

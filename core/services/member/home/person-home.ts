@@ -1,7 +1,7 @@
 /**
  * Reads and initializes the two basic parts of a member's home: its identity document, which has the recovery phrase and the pseudonyms,
  * and the signed network file, which lists the network's services. This module loads nothing for the chain, the services or the proofs.
- * Where possible, use it instead of participant-home.ts, which takes ten times as long to load.
+ * Where possible, use it instead of home-opening.ts, which takes ten times as long to load.
  */
 
 import { join } from 'node:path';

@@ -8,7 +8,7 @@ import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { type FrontOptions, startFront } from '../../../adapters/http/server/front.ts';
 import { assert } from '../../../base/assert.ts';
 import { jsonIn, textIn } from '../../company/files.ts';
-import { frontListenOf, hostnameOf, LOOPBACK, type NodeEndpoint } from '../../company/node-place.ts';
+import { frontListenOf, hostnameOf, LOOPBACK, type NodeEndpoint } from '../../company/node-endpoint.ts';
 import { type Reached, storeReached } from '../../health/outside-reach.ts';
 import { certificatesIn } from '../../node/certificates.ts';
 import { frontFile, frontSchema } from '../../node/role-files.ts';

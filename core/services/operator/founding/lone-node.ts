@@ -27,8 +27,8 @@ import { networkFileHash, signNetworkFile } from '../../../sharing/network/netwo
 import { nodeStorageMax } from '../../../sharing/nodes/layout.ts';
 import { listedAlone, sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
 import { putJson, putText } from '../../company/files.ts';
+import { defaultPorts, hostnameOf, LOOPBACK, settingsInvalid } from '../../company/node-endpoint.ts';
 import { endpointHome, foundersValidators, isNode, readNode } from '../../company/node-folder.ts';
-import { defaultPorts, hostnameOf, LOOPBACK, settingsInvalid } from '../../company/node-place.ts';
 import { readOperatorKeys } from '../../company/operator-keys.ts';
 import { passPowers } from '../../founding/hand-over.ts';
 import type { CallContext } from '../../hosting/link.ts';

@@ -8,8 +8,8 @@ import { checkIdentity } from '../../../../../core/adapters/http/certificates/se
 import { isSameAddress } from '../../../../../core/adapters/http/server/listening.ts';
 import { networkOf } from '../../../../../core/adapters/http/server/rate-limiter.ts';
 import { hostToBind } from '../../../../../core/adapters/system/ip-addresses.ts';
+import { listenSettingsOf } from '../../../../../core/services/hosting/listen-settings.ts';
 import { MetricsPage } from '../../../../../core/services/hosting/metrics-page.ts';
-import { listenSettingsOf } from '../../../../../core/services/hosting/service-place.ts';
 
 test('without IPv6, a listener for all addresses serves IPv4, and one for an IPv6 address fails', async () => {
   const { listen } = Server.prototype;

@@ -41,7 +41,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '', coins = 100n
     profiles: { startVault: async () => 'vault' },
     installation,
     key,
-    places: userFolders('/data'),
+    appFolders: userFolders('/data'),
     onEvent: nothing,
     log: nothing,
   });

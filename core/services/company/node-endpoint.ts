@@ -8,7 +8,7 @@ import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { bareHost, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { listenSettingsOf } from '../hosting/service-place.ts';
+import { listenSettingsOf } from '../hosting/listen-settings.ts';
 
 /** Both ports are above those that `network create` uses, because those stay open if the network's folder later becomes a node. */
 export const defaultPorts = { port: 17_800, validatorPort: 17_801 };
