@@ -128,7 +128,7 @@ function pseudonymIndexFor({ pseudonyms }: FirstHome, offer: MarketOffer, step: 
 
 function notYours(kind: Sentence): AppError {
   return new AppError('OFFER_NOT_YOURS', {
-    what: say`None of this home's pseudonyms is a party to this ${kind}.`,
+    what: say`None of this home's accounts (pseudonyms) is a party to this ${kind}.`,
     consequence: 'Nothing was sent.',
     remedy: 'Use the home that made the offer or published the request.',
   });

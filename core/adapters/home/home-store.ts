@@ -410,7 +410,7 @@ export async function requireHome(folder: string): Promise<void> {
     {
       what: say`There is no Vouchsafe home in ${folder}.`,
       consequence: 'Nothing was read or made.',
-      remedy: 'Check the path, or make a home there first.',
+      remedy: 'Check the path. If it is right, first create a home (a Vouchsafe folder for keys and data) there.',
     },
     { data: { folder } },
   );

@@ -110,7 +110,7 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
     throw new AppError('REQUEST_UNSIGNED', {
       what: 'The request carries no signature.',
       consequence: 'It was refused and changed nothing.',
-      remedy: 'Send it with the key of an enrolled pseudonym.',
+      remedy: 'Sign the request with the key of an account (pseudonym) that is registered in this network.',
     });
   const { components, parameters } = parseSignatureInput(inputField);
   const expected = componentsOf(request.headers);

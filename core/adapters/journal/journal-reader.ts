@@ -338,8 +338,8 @@ function damaged(path: string): AppError {
   return new AppError(
     'JOURNAL_DAMAGED',
     {
-      what: say`The file ${path} of a journal is damaged.`,
-      consequence: 'The readings of its time cannot be read.',
+      what: say`The file ${path}, in which a source stores its readings, is damaged.`,
+      consequence: 'The readings that are stored in this file cannot be read.',
       remedy: 'Check the disk, and delete that file. Its readings are then missing, and the others can be read again.',
     },
     { data: { path } },

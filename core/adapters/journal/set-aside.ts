@@ -80,12 +80,12 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'new-unit': {
     why: say`The machine now states a unit, which also applies to the earlier readings.`,
-    step: say`If they had another unit, reset the series. Otherwise keep it.`,
+    step: say`If the earlier readings had another unit, reset the series. Otherwise keep the series.`,
     action: 'reset',
   },
   'early-text': {
     why: say`The series holds numbers. The texts before its first number are left out.`,
-    step: say`If it should hold texts, reset it before the machine sends the next one.`,
+    step: say`If the series should hold texts, reset it before the machine sends its next text.`,
     action: 'reset',
     isQuiet: true,
   },
@@ -137,7 +137,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'unclear-column': {
     why: say`A column of the files may tell machines or sensors apart.`,
-    step: say`If it does, split the series. If it is ordinary data, keep it.`,
+    step: say`If the column names machines or sensors, split the series into one for each. If the column is ordinary data, keep the series.`,
     action: 'answer',
   },
   'stored-bad': {

@@ -83,7 +83,7 @@ export async function requireOnlyCopy(validator: ListedValidator, genesisHash: H
   if (!copy?.hasConnected) return;
   throw new AppError('VALIDATOR_RUNS_TWICE', {
     what: say`The original of this restored validator still runs at ${hostAndPort(validator)}.`,
-    consequence: 'This one was not started, because two validators with one key would vote twice.',
+    consequence: 'The restored validator was not started, because two validators with one key would vote twice.',
     remedy: 'Stop the original for good, or delete the restored folder.',
   });
 }

@@ -117,7 +117,7 @@ export class Approvals {
       if (outcome === 'approved') return reason === undefined ? known : { ...known, reason };
       throw new AppError('APPROVAL_FINAL', {
         what: 'The proposal is already approved.',
-        consequence: 'The approval stays valid, because your authority may already have sent its signature to other companies.',
+        consequence: 'Your approval stays valid, because your authority service may already have sent the signed approval to other companies.',
         remedy: 'If the proposal has no majority yet, ask the other operators to refuse it.',
       });
     });
@@ -241,9 +241,9 @@ function approvalEnded({ outcome, proposer, untilMs }: Approval): AppError {
 
 function approvalUnknown(id: string): AppError {
   return new AppError('APPROVAL_UNKNOWN', {
-    what: say`Your authority has no proposal with the id ${id}.`,
+    what: say`Your authority service has no proposal with the id ${id}.`,
     consequence: 'Nothing was changed.',
     remedy:
-      'Compare the id with the list of proposals. A new proposal arrives within a minute, if the authority of its proposer is running.',
+      "Compare the id with the list of proposals. A new proposal arrives within a minute, if the proposing company's authority service is running.",
   });
 }

@@ -50,16 +50,16 @@ export class KeyRights {
     const { applications } = this.#context;
     if (identity.pseudonym !== entity.pseudonym)
       throw new AppError('PKG_IDENTITY_NOT_YOURS', {
-        what: 'The request asks for the key of one pseudonym, but was signed by another.',
+        what: 'The request asks for the key of one account (pseudonym), but was signed by another account.',
         consequence: 'No key was issued.',
-        remedy: 'Sign the request with the pseudonym whose key you ask for.',
+        remedy: 'Sign the request with the account whose key you ask for.',
       });
     // A revoked buyer still gets the keys for the data that it has bought.
     const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
     if (!isSale && entity.revoked) throw enrolmentRevoked();
     if (!isSale && applications.byPseudonym(entity.pseudonym)?.state === 'revoked')
       throw new AppError('PKG_PSEUDONYM_REVOKED', {
-        what: 'The person behind this pseudonym was revoked.',
+        what: 'This account (pseudonym) belongs to somebody whose membership was revoked.',
         consequence: 'No key was issued.',
         remedy: "Ask the network's operator for the reason.",
       });
@@ -67,7 +67,7 @@ export class KeyRights {
       identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
     if (!isOwned)
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
-        what: 'The network has not recorded this dataset or offer for the pseudonym that asks for its key.',
+        what: 'The network has not recorded this dataset or offer for the account (pseudonym) that asks for its key.',
         consequence: 'No key was issued.',
         remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
       });
@@ -84,9 +84,9 @@ export class KeyRights {
       if (turn !== null) throw notInTurn(turn, offer);
     }
     throw new AppError('PKG_OFFER_NOT_YOURS', {
-      what: 'This offer is not recorded as sold to the pseudonym that asks for the key.',
+      what: 'This offer is not recorded as sold to the account (pseudonym) that asks for the key.',
       consequence: 'No key was issued.',
-      remedy: 'Buy the offer first, and wait until the sale is recorded. Then sign the request with the pseudonym that bought the offer.',
+      remedy: 'Buy the offer first, and wait until the sale is recorded. Then sign the request with the account (pseudonym) that bought the offer.',
     });
   }
 

@@ -128,7 +128,7 @@ async function openBase(config: ServerConfig, database: DatabaseSync, scheduler:
     const keyOf = (keyId: Hex) => {
       if (keyId === operatorKey) return keyId;
       throw new AppError('PKG_NOT_OPERATOR', {
-        what: "Only the PKG's operator may do this.",
+        what: 'Only the operator of the key service (PKG) may do this.',
         consequence: 'The request was refused and changed nothing.',
         remedy: "Sign with the operator's key.",
       });

@@ -326,7 +326,7 @@ export class Signatures {
 
 export function callRefused(reason: Sentence): AppError {
   return new AppError('CALL_REFUSED', {
-    what: say`The authority does not sign this proposal: ${reason}.`,
+    what: say`The authority service does not sign this proposal: ${reason}.`,
     consequence: 'Nothing was changed.',
     remedy: 'Correct the cause given above, then repeat the step.',
   });

@@ -109,8 +109,8 @@ export class Verdicts implements CallPolicy {
     if (isMade) return;
     throw new AppError('AUTHORITIES_WAITING', {
       what: say`The verdict has no majority yet. These companies have not signed it: ${missing.join(', ')}.`,
-      consequence: 'Your verdict is saved. The price is still locked.',
-      remedy: 'Keep the authority running. It sends the verdict when enough judges agree.',
+      consequence: "Your company's verdict on this sale is saved. The buyer's money is still locked.",
+      remedy: "Keep your company's authority service running. Once enough companies have signed the same verdict, the service sends that verdict to the network automatically.",
     });
   }
 

@@ -316,9 +316,9 @@ function networkRuns(folder: string): AppError {
 
 function notJoined(): AppError {
   return new AppError('BACKUP_BEFORE_JOINING', {
-    what: 'This authority has not joined a network yet.',
+    what: 'This authority service has not joined a network yet.',
     consequence: 'No backup was made.',
-    remedy: 'Save the backup after the authority has joined and holds its key share.',
+    remedy: 'Save the backup after the authority service has joined and holds its key share.',
   });
 }
 

@@ -25,13 +25,13 @@ import { connectTo } from '../network/service-connection.ts';
 export async function cardAt(address: string, signal?: AbortSignal): Promise<AuthorityCard> {
   const parsed = isAllowedUrl(address) ? new URL(address) : null;
   if (parsed === null || !/^\/(#[0-9a-f]{32})?$/.test(parsed.href.slice(parsed.origin.length)))
-    throw addressInvalid(say`"${address}" is not the address of an authority.`);
+    throw addressInvalid(say`"${address}" is not the address of an authority service.`);
   const fingerprint = parsed.hash.slice(1);
   const { card } = await infoAt({ url: parsed.origin, acceptsAnyCertificate: fingerprint !== '' }, signal);
   if (fingerprint !== '' && fingerprint !== fingerprintOf(card))
-    throw addressInvalid(say`The authority at ${parsed.origin} does not match the fingerprint in its address.`);
+    throw addressInvalid(say`The authority service at ${parsed.origin} does not match the fingerprint in its address.`);
   if (new URL(card.url).origin !== parsed.origin)
-    throw addressInvalid(say`The authority at ${parsed.origin} reports a different address: ${card.url}.`);
+    throw addressInvalid(say`The authority service at ${parsed.origin} reports a different address: ${card.url}.`);
   return card;
 }
 

@@ -88,9 +88,9 @@ export class RequestAuthentication {
         found = keyId.length === 42 ? await chain.entity(keyId) : null;
         if (found === null)
           throw new AppError('REQUEST_KEY_UNKNOWN', {
-            what: say`The signer ${keyId} is not recorded as an enrolled pseudonym.`,
+            what: say`The request was signed by the account (pseudonym) ${keyId}, which is not registered in this network.`,
             consequence: 'The request was refused and changed nothing.',
-            remedy: 'Enrol the pseudonym and wait until the enrolment is final.',
+            remedy: 'Register (enrol) this account in the network, and wait until the network has recorded the registration.',
           });
         return found.requestKey;
       },
@@ -105,13 +105,13 @@ export class RequestAuthentication {
     if (entity.revoked && terms.revokedAllowed !== true) throw enrolmentRevoked();
     if (!terms.expiredAllowed && BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > entity.expiry)
       throw new AppError('REQUEST_ENROLMENT_EXPIRED', {
-        what: 'The enrolment of this pseudonym has expired.',
+        what: 'The registration of this account (pseudonym) in the network has expired.',
         consequence: 'The request was refused and changed nothing. Your data stays yours, and you can still get its keys.',
         remedy: 'Enrol the pseudonym again.',
       });
     if (terms.roles !== 0 && (entity.roles & terms.roles) === 0)
       throw new AppError('REQUEST_ROLE_MISSING', {
-        what: 'This pseudonym is not enrolled for the role that the request needs.',
+        what: 'This account (pseudonym) does not have the role, such as owner or buyer, that the request needs.',
         consequence: 'The request was refused and changed nothing.',
         remedy:
           'Add the role under "Identity and coins" in Settings, or with `vouchsafe identity add-role` in the home that has your recovery phrase.',
@@ -124,13 +124,13 @@ function signatureInvalid(): AppError {
   return new AppError('REQUEST_SIGNATURE_INVALID', {
     what: 'The signature is not valid for this request and key.',
     consequence: 'The request was refused and changed nothing.',
-    remedy: 'Send the request again. If this repeats, your request key differs from the key that was enrolled for the pseudonym.',
+    remedy: 'Send the request again. If this repeats, the key that signs your requests is not the key that was registered for your account (pseudonym).',
   });
 }
 
 export function enrolmentRevoked(): AppError {
   return new AppError('REQUEST_ENROLMENT_REVOKED', {
-    what: 'The enrolment of this pseudonym was revoked.',
+    what: 'The registration of this account (pseudonym) in the network was revoked.',
     consequence: 'The request was refused and changed nothing.',
     remedy: "Ask the network's operator for the reason.",
   });

@@ -102,7 +102,7 @@ async function refuseInClosedNode(home: string): Promise<void> {
   const node = basename(parent) === 'validators' ? dirname(parent) : parent;
   if (!isNode(node) || !existsSync(join(node, 'network.json')) || !(await networkIn(node)).network.closed) return;
   throw new AppError('VALIDATOR_OF_NODE', {
-    what: 'This validator belongs to a node of a closed network. Alone, it would show the chain to anybody.',
+    what: 'This validator cannot run without the rest of its node. Only members may read this closed network, but a validator that runs alone would show the chain to anybody.',
     consequence: 'Nothing was started and nothing was changed.',
     remedy: 'Start the whole node with `vouchsafe node up`.',
   });

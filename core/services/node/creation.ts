@@ -143,7 +143,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
     throw settingsInvalid(
       say`The network knows this node at ${known.card.url}, with other settings.`,
-      say`Start it with --home alone. To change its address, then run \`vouchsafe node move\`.`,
+      say`Start the node with no option other than --home. If you want to change its address, run \`vouchsafe node move\` after that.`,
     );
   return moveTo(options, { ...known, place, founded });
 }

@@ -106,7 +106,7 @@ export function waitForPlan(
     const progress = plans.find((plan) => plan.id === id);
     if (progress === undefined || progress.state === 'dropped')
       throw new AppError('PLAN_ENDED', {
-        what: progress?.error ?? say`Your authority has no proposal with the id ${id}.`,
+        what: progress?.error ?? say`Your authority service has no proposal with the id ${id}.`,
         consequence: 'The change has stopped. The steps that are complete stay in effect.',
         remedy: 'Propose the change again. It needs new approvals, and continues from the present state.',
       });

@@ -33,13 +33,13 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   if (!(await HomeStore.exists(join(home, 'operator')))) throw incomplete(home);
   const { chain, authorities } = readNetworkFile(file).network;
   if (chain.genesisHash === null)
-    throw settingsInvalid(say`A network on an external chain has no nodes.`, say`Run it with \`vouchsafe network start\`.`);
+    throw settingsInvalid(say`This network uses an external chain, so it cannot be run with the \`vouchsafe node\` commands.`, say`Run it with \`vouchsafe network start\`.`);
   const keys = await authorityKeysIn(HomeStore.open(join(home, 'pkg'), lock));
   const listed = authorities?.members.find(({ account }) => account === keys.account.address);
   if (listed !== undefined) return { ...listed, isSole: authorities?.members.length === 1 };
   throw settingsInvalid(
     say`The network file does not list the authority in ${home}.`,
-    say`In a network of the first release, split the PKG first. If your company was removed, create its node in a new folder.`,
+    say`In a network of the first release, split the key service (PKG) first. If your company was removed, create its node in a new folder.`,
   );
 }
 

@@ -132,7 +132,7 @@ async function entryIn(options: CatalogueStore & Authenticators, request: Fastif
   throw new AppError('PROXY_NOT_THE_OWNER', {
     what: 'The entry does not come from the owner of a recorded dataset.',
     consequence: 'Nothing was changed.',
-    remedy: 'Record the dataset first, and list it under the pseudonym that owns it.',
+    remedy: 'Record the dataset first, and list it under the account (pseudonym) that owns it.',
   });
 }
 
@@ -163,7 +163,7 @@ function requireRoom({ database, limits }: CatalogueStore, table: 'catalogue' | 
 
 function noRoom(): AppError {
   return new AppError('PROXY_QUOTA_EXCEEDED', {
-    what: 'There is no room for more catalogue entries or terms of use from this pseudonym.',
+    what: 'There is no room for more catalogue entries or terms of use from this account (pseudonym).',
     consequence: 'Nothing was changed.',
     remedy: 'You can still offer the dataset, under a standard licence or terms that you have used before.',
   });

@@ -271,7 +271,7 @@ export class ProxyGrants {
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
         what: 'Only the buyer of this offer may fetch the fragments of its key.',
         consequence: 'No fragment was made.',
-        remedy: 'Sign with the pseudonym that published the request.',
+        remedy: 'Sign with the account (pseudonym) that published the request.',
       });
     if (ended) this.#deleteShare(row);
     if (!live || row.share_box === null) throw grantNotLive();
@@ -295,7 +295,7 @@ export class ProxyGrants {
     if (!(await this.#chainStatus(row)).ended)
       throw new AppError('PROXY_GRANT_STILL_LIVE', {
         what: 'The delivery permission of this offer is still valid.',
-        consequence: 'Nothing was deleted: the buyer may still need fragments.',
+        consequence: 'Nothing was deleted, because the buyer may still need this storage node to get the key.',
         remedy: 'Take the offer back first, wait until that is recorded, and ask again.',
       });
     return this.#deleteShare(row);

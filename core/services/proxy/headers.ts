@@ -72,7 +72,7 @@ export class ProxyHeaders {
       throw new AppError('PROXY_HEADER_NOT_YOURS', {
         what: 'The header belongs to another chain, contract or owner.',
         consequence: 'The header was not stored.',
-        remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
+        remedy: "Send it with the owner's account (pseudonym), to a storage node of the dataset's network.",
       });
     // Even with a full disk, accept a header that is already stored, so that an owner can repeat an upload.
     if (!this.has(name)) await this.#options.requireFreeDisk();
@@ -99,7 +99,7 @@ export class ProxyHeaders {
     const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(name);
     if (row === undefined)
       throw new AppError('PROXY_HEADER_UNKNOWN', {
-        what: 'The storage node does not have this header.',
+        what: "The storage node does not have this dataset's header, which holds its encrypted key.",
         consequence: 'Without it the file cannot be opened through this storage node.',
         remedy: 'Ask another storage node, or ask the owner to send the header.',
       });

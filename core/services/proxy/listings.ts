@@ -169,9 +169,9 @@ function requireRoom({ database, limits }: ListingStore, owner: Hex, isNew: bool
   const { freeListings, freeListingVersions } = listingRoom(database, limits, owner);
   if ((isNew ? freeListings : freeListingVersions) > 0) return;
   throw new AppError('PROXY_QUOTA_EXCEEDED', {
-    what: 'There is no room for more listings or versions of listings from this pseudonym.',
+    what: 'There is no room for more listings or versions of listings from this account (pseudonym).',
     consequence: 'Nothing was changed.',
-    remedy: 'Use another pseudonym, or tell the operator of the network.',
+    remedy: 'Use another account (pseudonym), or tell the operator of the network.',
   });
 }
 
@@ -179,7 +179,7 @@ function notTheOwner(): AppError {
   return new AppError('PROXY_NOT_THE_OWNER', {
     what: 'The listing does not come from its owner.',
     consequence: 'Nothing was changed.',
-    remedy: 'Publish it under the pseudonym that owns it.',
+    remedy: 'Publish it under the account (pseudonym) that owns it.',
   });
 }
 

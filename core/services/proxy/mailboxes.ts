@@ -214,9 +214,9 @@ async function requireLiveOpener({ chain, clock }: MailboxOptions, opener: Hex):
   const entity = await chain.entity(opener);
   if (entity !== null && !entity.revoked && entity.expiry >= Math.floor(clock.nowMs() / 1000)) return;
   throw new AppError('PROXY_MAILBOX_REFUSED', {
-    what: 'The sender of this invitation is not enrolled, or its enrolment has ended.',
+    what: 'The sender of this invitation is not registered in the network, or the registration has ended.',
     consequence: 'Nothing was changed.',
-    remedy: 'The sender must enrol its pseudonym again, or send a new invitation.',
+    remedy: 'The sender must register (enrol) its account again, or send a new invitation.',
   });
 }
 
@@ -230,7 +230,7 @@ function notProved(): AppError {
 
 function outdated(): AppError {
   return new AppError('PROXY_ENTRY_OUTDATED', {
-    what: 'This pseudonym has already sent a newer message for this invitation.',
+    what: 'This account (pseudonym) has already sent a newer message for this invitation.',
     consequence: 'Nothing was changed.',
     remedy: 'Try again.',
   });

@@ -123,8 +123,8 @@ function requireRoom(database: DatabaseSync, { pseudonym, name }: NameEntry): vo
     .get(NAMES_MAX, name, ENTRIES_OF_NAME_MAX, pseudonym, ENTRIES_OF_PSEUDONYM_MAX);
   if (row?.has_room) return;
   throw new AppError('PROXY_QUOTA_EXCEEDED', {
-    what: 'There is no room for another pseudonym with this name.',
+    what: 'There is no room for another account (pseudonym) with this name.',
     consequence: 'Nothing was changed.',
-    remedy: 'Use a pseudonym that already has the name, or tell the operator of the network.',
+    remedy: 'Use an account (pseudonym) that already has the name, or tell the operator of the network.',
   });
 }

@@ -46,7 +46,7 @@ export function storePreview(
     Number(used?.own) + content.length > limits.ownerPreviewBytesMax
   )
     throw new AppError('PROXY_QUOTA_EXCEEDED', {
-      what: 'There is no room for more previews from this pseudonym.',
+      what: 'There is no room for more previews from this account (pseudonym).',
       consequence: 'The preview was not stored.',
       remedy: 'Make the offer without a preview, or wait until earlier requests have ended.',
     });

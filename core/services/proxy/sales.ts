@@ -361,7 +361,7 @@ export class ProxySales {
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
         what: 'Only the buyer of this offer may fetch the fragments of its key.',
         consequence: 'No fragment was made.',
-        remedy: 'Sign with the pseudonym that published the request.',
+        remedy: 'Sign with the account (pseudonym) that published the request.',
       });
     if (!isServed(offer, await trade.blockSeconds()))
       throw new AppError('PROXY_OFFER_NOT_SOLD', {

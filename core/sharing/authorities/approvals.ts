@@ -134,8 +134,8 @@ export function approvalsMissing(names: readonly string[], id?: Hex): AppError {
       consequence: 'The proposal is saved, but has no effect yet.',
       remedy:
         id === undefined
-          ? 'Ask their operators to approve it, in the app or with `vouchsafe authorities approve`.'
-          : say`Ask their operators to approve it, in the app or with \`vouchsafe authorities approve ${id}\`.`,
+          ? 'Ask the operators at these companies to approve the proposal, in the app or with `vouchsafe authorities approve`.'
+          : say`Ask the operators at these companies to approve the proposal, in the app or with \`vouchsafe authorities approve ${id}\`.`,
     },
     { data: id === undefined ? { missing } : { missing, proposal: id } },
   );

@@ -73,10 +73,10 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
   return new AppError('JUDGE_NOT_IN_TURN', {
     what:
       turn === null
-        ? say`Your authority cannot decide this offer. It is not a sale that awaits confirmation, or other authorities are responsible for it.`
-        : say`Your authority may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
+        ? say`Your authority service cannot decide this offer. Either the offer is not a sale that awaits the buyer's confirmation, or other companies are responsible for checking it.`
+        : say`Your authority service may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
     consequence: 'Nothing was judged.',
-    remedy: 'Keep the authority running. It checks each unconfirmed sale when its turn comes.',
+    remedy: "Keep your company's authority service running. If a buyer does not confirm a sale, the service checks that sale automatically when it is your company's turn.",
   });
 }
 

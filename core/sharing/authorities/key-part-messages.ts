@@ -43,7 +43,7 @@ export function keyPartLabel(identity: string): BoxLabel {
 
 export function shareMissing(): AppError {
   return new AppError('AUTHORITY_SHARE_MISSING', {
-    what: 'This authority has no key share for the current list of authorities.',
+    what: 'This authority service has no key share for the current list of authorities.',
     consequence: 'No key was issued.',
     remedy: 'Repeat the step later. If it fails again, tell an operator of the network.',
   });

@@ -79,7 +79,7 @@ export function requireAdmitted(held: readonly Letter[], letter: Letter): void {
     });
   if (letter.rules === null && !admits(rules, letter.author))
     throw new AppError('MAILBOX_NOT_ADMITTED', {
-      what: 'This invitation is reserved for other pseudonyms.',
+      what: 'This invitation is reserved for other accounts (pseudonyms).',
       consequence: 'The change was not sent to the other side.',
       remedy: 'Ask its sender for a new invitation.',
     });

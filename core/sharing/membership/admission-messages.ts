@@ -69,7 +69,7 @@ const refusalMessages: Readonly<Record<AdmissionRefusal, Sentence>> = {
   withdrawn: say`The operator has withdrawn this invitation.`,
   cancelled: say`This invitation was cancelled when the network was restored from a backup.`,
   unknown: say`The network does not know this invitation.`,
-  decided: say`An invitation cannot overrule the operator's decision on your application.`,
+  decided: say`An invitation cannot overrule the operator's decision on your membership application.`,
 };
 
 export function admissionRefused(reason: AdmissionRefusal): AppError {
@@ -77,8 +77,8 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
     'ADMISSION_REFUSED',
     {
       what: refusalMessages[reason],
-      consequence: 'This invitation has not made you a member. The operator has your application.',
-      remedy: 'Call the sender, and ask for the approval of your application.',
+      consequence: 'This invitation has not made you a member. The operator has your application for membership.',
+      remedy: 'Call the sender, and ask for the approval of your membership application.',
     },
     { data: { reason } },
   );
@@ -86,7 +86,7 @@ export function admissionRefused(reason: AdmissionRefusal): AppError {
 
 export function admissionsUnsupported(): AppError {
   return new AppError('ADMISSIONS_UNSUPPORTED', {
-    what: 'Your authority runs an older version of Vouchsafe, which cannot issue invitations to join.',
+    what: 'Your authority service runs an older version of Vouchsafe, which cannot issue invitations to join.',
     consequence: 'Nothing was changed.',
     remedy: 'Restart the network or node with this version, then repeat the step.',
   });

@@ -39,8 +39,8 @@ export type NameDecision = Omit<z.infer<typeof nameDecisionSchema>, 'version'>;
 
 export function nameFixed(pseudonym: Hex): AppError {
   return new AppError('NAME_FIXED', {
-    what: say`The pseudonym ${pseudonym} already has another name, and a name cannot be changed.`,
+    what: say`The account (pseudonym) ${pseudonym} already has another name, and a name cannot be changed.`,
     consequence: 'Nothing was changed.',
-    remedy: 'Use another pseudonym or a new delegate for the new name.',
+    remedy: 'Use another account (pseudonym) or a new delegate for the new name.',
   });
 }

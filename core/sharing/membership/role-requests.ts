@@ -44,7 +44,7 @@ export function jointRoleStatus(
 
 export function rolesUnsupported(): AppError {
   return new AppError('ROLES_UNSUPPORTED', {
-    what: 'An authority of this network runs an older version of Vouchsafe, which cannot add a role.',
+    what: 'An authority service of this network runs an older version of Vouchsafe, which cannot add a role.',
     consequence: 'The membership stays as it is.',
     remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
   });

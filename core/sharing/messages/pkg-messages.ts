@@ -146,16 +146,16 @@ export function identityKeyLabel(identity: string): BoxLabel {
 /** Returns the error for an operator who names an application that does not exist. */
 export function applicationUnknown(applicationId: Hex): AppError {
   return new AppError('PKG_APPLICATION_UNKNOWN', {
-    what: say`There is no application with the id ${applicationId}.`,
+    what: say`There is no membership application with the id ${applicationId}.`,
     consequence: 'Nothing was changed.',
-    remedy: 'Look at the list of applications and choose one of them.',
+    remedy: 'Look at the list of membership applications and choose one of them.',
   });
 }
 
 /** Returns the error for an outdated client. Such a client asks only one PKG, although the network has several authorities. */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
-    what: 'This network now has several authorities, and your program asks only one.',
+    what: 'Your version of Vouchsafe is too old for this network. Several companies now run the key service together, and your version asks only one of them.',
     consequence: 'The request was refused. Your data and your money are unchanged.',
     remedy: 'Update Vouchsafe, start it again, and repeat the step.',
   });

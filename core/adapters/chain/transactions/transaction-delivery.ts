@@ -229,7 +229,7 @@ function outcomeUnknown(hash: Hex): AppError {
     'CHAIN_OUTCOME_UNKNOWN',
     {
       what: say`The chain node does not say what became of the transaction ${hash}.`,
-      consequence: 'The transaction may have taken effect. It stays pending, and no second one is sent in its place.',
+      consequence: 'The transaction may have taken effect. Vouchsafe keeps it as pending, and does not send a second transaction for the same step.',
       remedy: 'Repeat the step later. If this continues, ask the network operator for a chain node that keeps all blocks and receipts.',
     },
     { data: { hash } },

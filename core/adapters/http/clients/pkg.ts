@@ -232,9 +232,9 @@ export class PkgClient {
     const good = enrolments.length === wanted.length && enrolments.every((entry, position) => this.#isEnrolmentOf(entry, wanted[position]));
     if (good) return enrolments;
     throw new AppError('PKG_ENROLMENT_INVALID', {
-      what: "The PKG sent an enrolment that does not match the requested pseudonym, or that the network's enrolment account did not sign.",
+      what: "The network's key service (PKG) sent an invalid registration. The registration does not match the requested account (pseudonym), or lacks the network's signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -249,17 +249,17 @@ export class PkgClient {
     const { signature } = await this.#connection.requestJson(request, ownRevocationResponseSchema).catch((error: unknown) => {
       if (!isAppError(error, 'NOT_FOUND')) throw error;
       throw new AppError('PKG_CANNOT_REVOKE', {
-        what: 'The PKG runs an older version of Vouchsafe, which cannot revoke a single pseudonym.',
-        consequence: 'The pseudonym gets no more coins from you, but it stays enrolled until it expires.',
+        what: "The network's key service (PKG) runs an older version of Vouchsafe, which cannot revoke just one of a member's accounts (pseudonyms).",
+        consequence: 'The account gets no more coins from you, but it stays valid until its registration expires.',
         remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
       });
     });
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });
     if (signerOf(digest as Hex, signature) === enrolmentAddress) return signature;
     throw new AppError('PKG_REVOCATION_INVALID', {
-      what: 'The PKG sent a revocation with an invalid signature.',
+      what: "The network's key service (PKG) sent a revocation with an invalid signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -276,9 +276,9 @@ export class PkgClient {
     if (wanted.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
     throw new AppError('PKG_NAME_INVALID', {
-      what: 'The PKG sent an invalid signature for the name.',
+      what: "The network's key service (PKG) sent an invalid signature for the name.",
       consequence: 'Nothing was published.',
-      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -353,9 +353,9 @@ export class PkgClient {
 
 export function keyInvalid(): AppError {
   return new AppError('PKG_KEY_INVALID', {
-    what: 'The key from the PKG does not match this identity and the public parameters of the network.',
+    what: "The network's key service (PKG) sent a wrong key. The key does not match the requested identity and the public parameters of the network.",
     consequence: 'It was thrown away; no money was put at risk.',
-    remedy: 'Try again. If the error repeats, the PKG is using the wrong master secret. Tell the operator of the network.',
+    remedy: 'Try again. If the error repeats, the key service (PKG) is using the wrong master secret. Tell the operator of the network.',
   });
 }
 

@@ -444,9 +444,9 @@ export class ProxyClient {
     const { signer, index } = this.#options;
     if (signer !== undefined) return signer;
     throw new AppError('PROXY_NEEDS_PSEUDONYM', {
-      what: say`Storage node ${index} requires the signature of an enrolled pseudonym, but no pseudonym was chosen.`,
+      what: say`Storage node ${index} requires the signature of a registered account (pseudonym), but no account was chosen.`,
       consequence: 'Nothing was sent.',
-      remedy: 'Choose a pseudonym to sign the request.',
+      remedy: 'Choose one of your accounts (pseudonyms) to sign the request.',
     });
   }
 

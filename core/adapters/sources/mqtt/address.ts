@@ -35,7 +35,7 @@ export function brokerAddressOf(address: string): BrokerAddress {
   if (isWebSocket && /^mqtt\/?(?:\?|$)/.test(path ?? ''))
     throw addressInvalid(
       say`The source adds the path /mqtt by itself.`,
-      say`Put the topic in its place, as in wss://broker.example/plant/#.`,
+      say`Replace /mqtt in the address with the topic, as in wss://broker.example/plant/#.`,
     );
   const topic = path || '#';
   if (!isTopicFilter(topic) || topic !== visibleLine(topic))

@@ -297,7 +297,7 @@ function notReported(count: number, name: string, status: string): AppError {
   return new AppError('SOURCE_VARIABLE_MISSING', {
     what: say`The server does not report ${count} of the ticked variables, such as "${name}" (${status}).`,
     consequence: 'These variables have no readings. The others are still read.',
-    remedy: "Ask the plant's administrator whether they still exist, may be read, and fit the server's limits. Otherwise change the ticks.",
+    remedy: "Ask the plant's administrator whether these variables still exist, may be read, and fit the server's limits. If not, change which variables are ticked for this source.",
   });
 }
 

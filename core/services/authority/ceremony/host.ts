@@ -132,7 +132,7 @@ export class CeremonyHost {
   begin(beginning: Beginning & { readonly plan?: Hex }, checkPowers?: (powers: Pick<Hosted, 'contributors'>) => void): Progress {
     const id = digestOf(beginning);
     if (this.#state?.beginning === id) return this.step.progressOf(id);
-    if (this.#state !== null) throw ceremonyExists(say`This authority hosts a different ceremony.`);
+    if (this.#state !== null) throw ceremonyExists(say`This authority service hosts a different ceremony.`);
     return this.step.poll(id, async (watch) => {
       const { isRehearsal, powers, plan } = beginning;
       const replaces = keysId(this.#context.followed.network);

@@ -64,7 +64,7 @@ export interface Seat {
 export function memberSeat({ home, followed, freshness, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
   const present = () => followed.network.authorities?.members ?? [];
   const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
-  const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
+  const otherNetwork = () => changeInvalid(say`This authority service already belongs to the network "${followed.network.name}".`);
   const follow = async () => {
     if (authorities === null) return undefined;
     const now = await authorities.state();
@@ -88,7 +88,7 @@ export function memberSeat({ home, followed, freshness, authorities, keeper }: A
     async check({ proposal, proposer }, terms) {
       if (proposal.kind === 'founding') throw otherNetwork();
       const now = await state(proposal);
-      if (isBehind(now)) throw changeInvalid(say`This authority cannot fetch the current network file.`);
+      if (isBehind(now)) throw changeInvalid(say`This authority service cannot fetch the current network file.`);
       if (!hasCard(present(), proposer)) throw notProposer();
       requireOnlyListChanged(followed.text, proposal.file, terms.next);
       return now;

@@ -133,8 +133,8 @@ class KeeperProcess {
 
 function keeperFailed(reason: string): AppError {
   return new AppError('AUTHORITY_KEEPER_FAILED', {
-    what: say`The process that holds this authority's key share failed (${verbatim(reason)}).`,
+    what: say`The process that holds this authority service's key share failed (${verbatim(reason)}).`,
     consequence: 'This step was not done. The stored key share is safe.',
-    remedy: 'Repeat the step. If it fails again, the operator should restart the authority.',
+    remedy: 'Repeat the step. If it fails again, the operator should restart the authority service.',
   });
 }

@@ -182,7 +182,7 @@ function admissionUnknown(admissionId: Hex): AppError {
 
 function alreadyUsed(applicationId: Hex): AppError {
   return new AppError('ADMISSION_USED', {
-    what: say`This invitation has already been accepted, with the application ${applicationId}.`,
+    what: say`This invitation has already been accepted, with the membership application ${applicationId}.`,
     consequence: 'Nothing was changed. Nobody else can join with this invitation.',
     remedy: 'If that member must not trade, revoke the member.',
   });

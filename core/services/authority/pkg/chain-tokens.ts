@@ -78,7 +78,7 @@ async function admitKey(context: AuthorityContext, parts: Parts, request: Fastif
   if (application.state === 'pending')
     throw refused(
       say`Only members may read this network, and your application waits for approval.`,
-      say`Ask the operator to approve it. If you were a member already, the network was restored from a backup or has a new company.`,
+      say`Ask the operator to approve your membership application. Existing members can need a new approval too, after the network was restored from a backup or another company began to help run it.`,
     );
   requireNotRejected(application);
   if (await isOutvoted(context, parts, application)) throw accessEnded();

@@ -140,7 +140,7 @@ export class PkgEnrolments {
         const isSame = (kept: string, sent: string) => kept === sent || kept === withoutJoiners(sent);
         if (isSame(existing.name, name) && isSame(existing.contact, contact)) return statusOf(existing);
         throw new AppError('PKG_APPLICATION_EXISTS', {
-          what: 'There is an application with this key already, with another name or contact.',
+          what: 'A membership application with this key already exists, but it has another name or contact.',
           consequence: 'The first application is unchanged.',
           remedy: "Ask the network's operator to refuse the first application. Then apply with a new key.",
         });
@@ -148,7 +148,7 @@ export class PkgEnrolments {
       takeFromRate(applicationLimiter, networkOf(request.ip), say`PKG`);
       if (applications.waiting() >= limits.applicationsMax)
         throw new AppError('PKG_APPLICATIONS_FULL', {
-          what: 'The network cannot take more applications at the moment.',
+          what: 'The network cannot take more membership applications at the moment.',
           consequence: 'Your application was not kept.',
           remedy: 'Ask its operator to decide the pending applications, and apply again later.',
         });
@@ -164,7 +164,7 @@ export class PkgEnrolments {
     const application = isHex(id) ? applications.byId(id) : undefined;
     if (application === undefined)
       throw new AppError('PKG_APPLICATION_UNKNOWN', {
-        what: 'The application does not exist, or it belongs to someone else.',
+        what: 'This membership application does not exist, or it belongs to someone else.',
         consequence: 'Nothing was changed.',
         remedy: 'Check the number of the application and the key that you use.',
       });
@@ -183,7 +183,7 @@ export class PkgEnrolments {
     throw new AppError('PKG_NOT_APPROVED', {
       what: say`The application is ${stateLabels[application.state]}.`,
       consequence: 'No pseudonym was enrolled.',
-      remedy: application.state === 'pending' ? "Wait until the network's operator has approved it." : "Ask the network's operator.",
+      remedy: application.state === 'pending' ? "Wait until the network's operator has approved your membership application." : "Ask the network's operator.",
     });
   }
 
@@ -239,9 +239,9 @@ export class PkgEnrolments {
       }
       if (kept.size > limits.pseudonymsMax)
         throw new AppError('PKG_PSEUDONYMS_FULL', {
-          what: say`One person can have at most ${limits.pseudonymsMax} pseudonyms in this network.`,
-          consequence: 'No pseudonym of this request was enrolled; earlier ones stay.',
-          remedy: 'Use pseudonyms that are enrolled already.',
+          what: say`One person can have at most ${limits.pseudonymsMax} accounts (pseudonyms) in this network.`,
+          consequence: 'None of the new accounts was registered. Your existing accounts are unchanged.',
+          remedy: 'Use the accounts (pseudonyms) that you have already registered.',
         });
       await applications.save({ ...application, enrolments: [...kept.values()] });
       log({ event: 'pseudonyms-enrolled', data: { count: response.length } });
@@ -278,7 +278,7 @@ export class PkgEnrolments {
     const holder = applications.byPseudonym(pseudonym.pseudonym);
     if (holder === undefined ? application.state !== 'approved' : holder.applicationId !== applicationId)
       throw new AppError('PKG_PSEUDONYM_NOT_YOURS', {
-        what: say`The pseudonym ${pseudonym.pseudonym} is not known here as yours.`,
+        what: say`The account (pseudonym) ${pseudonym.pseudonym} is not known here as yours.`,
         consequence: 'It was not revoked.',
         remedy: "Ask the network's operator.",
       });
@@ -299,8 +299,8 @@ export class PkgEnrolments {
     if (earlier !== undefined && isSignedFor(earlier.entityRegistry)) throw updateNeeded();
     throw new AppError('PKG_POSSESSION_UNPROVEN', {
       what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
-      consequence: 'No pseudonym of this request was enrolled.',
-      remedy: 'Sign the keys and roles of the pseudonym with its own chain key.',
+      consequence: 'None of the accounts (pseudonyms) in this request was registered.',
+      remedy: 'Sign the keys and roles of the account (pseudonym) with its own chain key.',
     });
   }
 
@@ -309,14 +309,14 @@ export class PkgEnrolments {
     const holder = applications.byPseudonym(pseudonym.pseudonym);
     if (holder !== undefined && holder.applicationId !== application.applicationId)
       throw new AppError('PKG_PSEUDONYM_TAKEN', {
-        what: say`The pseudonym ${pseudonym.pseudonym} is enrolled already.`,
-        consequence: 'No pseudonym of this request was enrolled.',
+        what: say`The account (pseudonym) ${pseudonym.pseudonym} is already registered.`,
+        consequence: 'None of the accounts (pseudonyms) in this request was registered.',
         remedy: 'Use a fresh pseudonym.',
       });
     if ((pseudonym.roles & ~application.roles) !== 0)
       throw new AppError('PKG_ROLES_NOT_APPROVED', {
         what: 'You requested a role for a pseudonym, but that role was not approved for you.',
-        consequence: 'No pseudonym of this request was enrolled.',
+        consequence: 'None of the accounts (pseudonyms) in this request was registered.',
         remedy: 'Ask for the approved roles only, or ask the operator to approve more.',
       });
   }

@@ -141,7 +141,7 @@ export class PkgNames {
     throw new AppError('PKG_NOT_APPROVED', {
       what: 'Only an approved member can have a confirmed name.',
       consequence: 'Nothing was changed.',
-      remedy: 'The operator must approve the application first.',
+      remedy: 'The operator must approve the membership application first.',
     });
   }
 
@@ -186,7 +186,7 @@ const pendingName = (name: string): StoredName => ({ name, state: 'pending', rea
 
 function notYours(pseudonym: Hex): AppError {
   return new AppError('PKG_PSEUDONYM_NOT_YOURS', {
-    what: say`The pseudonym ${pseudonym} is not known here as yours.`,
+    what: say`The account (pseudonym) ${pseudonym} is not known here as yours.`,
     consequence: 'Nothing was changed.',
     remedy: "Ask the network's operator.",
   });
@@ -210,7 +210,7 @@ function notRequested(): AppError {
 
 function alreadySigned(): AppError {
   return new AppError('NAME_SIGNED', {
-    what: 'Your authority has already signed this name, and a signature cannot be taken back.',
+    what: 'Your authority service has already signed this name, and a signature cannot be taken back.',
     consequence: 'Nothing was changed.',
     remedy: 'If the name is false, revoke the member.',
   });

@@ -83,7 +83,7 @@ function notMember(): AppError {
   return new AppError('PKG_NOT_APPROVED', {
     what: 'Only an approved member can get a further role.',
     consequence: 'Nothing was changed.',
-    remedy: 'The operator must approve the application first.',
+    remedy: 'The operator must approve the membership application first.',
   });
 }
 
@@ -97,7 +97,7 @@ function notRequested(): AppError {
 
 function alreadyApproved(): AppError {
   return new AppError('ROLE_APPROVED', {
-    what: 'Your authority has already approved this role, and an approval cannot be taken back.',
+    what: 'Your authority service has already approved this role, and an approval cannot be taken back.',
     consequence: 'Nothing was changed.',
     remedy: 'If the member must not trade, revoke the member.',
   });

@@ -86,7 +86,7 @@ export function companyUnknown(name: string): Error {
 export function requireReachableNetwork(effects: PlanEffects, request: PlanRequest): void {
   const { authorities } = effects;
   const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
-  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority at ${local[0].url}.`);
+  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority service at ${local[0].url}.`);
   if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
 }
 

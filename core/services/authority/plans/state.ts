@@ -31,7 +31,7 @@ export async function verifiedState({ authorities, followed, provider }: Authori
   if (networkFile === null || epoch.authorities !== followed.network.authorities?.contract)
     throw planInvalid(say`This change is not possible: ${say`the first operator has not handed over the validators`}.`);
   if (networkFileHash(followed.text) !== networkFile) await followed.refresh();
-  if (networkFileHash(followed.text) !== networkFile) throw planDelayed(say`This authority cannot fetch the current network file.`);
+  if (networkFileHash(followed.text) !== networkFile) throw planDelayed(say`This authority service cannot fetch the current network file.`);
   return { file: followed.text, changes, epoch: epoch.number, validators: epoch.validators };
 }
 

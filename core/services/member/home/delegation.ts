@@ -22,7 +22,7 @@ export type Delegation = z.infer<typeof delegationSchema>;
 
 export function delegateCannot(): AppError {
   return new AppError('DELEGATE_CANNOT', {
-    what: 'This home is a delegate. It has one pseudonym, and neither a recovery phrase nor a membership of its own.',
+    what: "This home is a delegate: it acts for a member, for example on a gateway. It has only one of that member's accounts (pseudonyms), and neither a recovery phrase nor a membership of its own.",
     consequence: 'Nothing was changed.',
     remedy: 'Do this step in the home of the member who created this delegate.',
   });

@@ -353,6 +353,6 @@ function approvalsNeeded({ needed, companies }: JointStatus): AppError {
   return new AppError('PKG_NOT_APPROVED', {
     what: say`${needed} companies must approve your application for the same role. No approval came from: ${names.join(', ')}.`,
     consequence: 'No pseudonym was enrolled.',
-    remedy: 'Ask their operators to approve the application, then repeat the step.',
+    remedy: 'Ask the operators at these companies to approve your membership application, then repeat the step.',
   });
 }

@@ -14,7 +14,7 @@ export const roleLabels = { owner: say`owner`, consumer: say`buyer` };
 export function notApplied(): AppError {
   return new AppError('IDENTITY_NOT_APPLIED', {
     what: 'You have not applied for membership in this network yet.',
-    consequence: 'Without an application, no pseudonym can be enrolled.',
+    consequence: 'Until you apply, you cannot get an account (pseudonym) in this network.',
     remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
   });
 }
@@ -41,9 +41,9 @@ export function batchInvalid(count: number): AppError {
   return new AppError(
     'IDENTITY_BATCH_INVALID',
     {
-      what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
+      what: say`The network's key service registers 1 to ${enrolmentBatchMax} accounts (pseudonyms) at a time, not ${count}.`,
       consequence: 'No pseudonym was enrolled.',
-      remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
+      remedy: 'Ask for fewer accounts at a time, and repeat the step for the rest.',
     },
     { data: { count } },
   );
@@ -54,7 +54,7 @@ export function membershipLost(cause: AppError): AppError {
     'PKG_NOT_APPROVED',
     {
       what: 'The restored network has lost your membership.',
-      consequence: 'Vouchsafe has applied again. Your pseudonyms and your data stay the same.',
+      consequence: 'Vouchsafe has applied again for your membership. Your accounts (pseudonyms) and your data stay the same.',
       remedy: 'Ask the operator to approve your application, and to send your starting coins again.',
     },
     { cause },
@@ -63,9 +63,9 @@ export function membershipLost(cause: AppError): AppError {
 
 export function delegateEnrolmentLost(): AppError {
   return new AppError('IDENTITY_NOT_LIVE', {
-    what: 'The restored network has lost the enrolment of this delegate.',
+    what: 'The network was restored from a backup, and has lost the registration of this delegate.',
     consequence: 'Sources keep collecting, but nothing is traded.',
-    remedy: 'Unlock the app of its member, or run "vouchsafe network reconcile" in the home of that member.',
+    remedy: 'The member who created this delegate must unlock the app, or run "vouchsafe network reconcile" in the member\'s own home.',
   });
 }
 
@@ -94,7 +94,7 @@ export function roleMissing(address: Hex, role: keyof typeof roleLabels): AppErr
 
 /** `left` is the number of pseudonyms that were asked for and are not enrolled. */
 export function enrolmentUnfunded(addresses: readonly Hex[], left: number): AppError {
-  return unfunded(addresses, say`Pseudonyms that are not enrolled yet: ${left}.`, { left });
+  return unfunded(addresses, say`Accounts (pseudonyms) that are not registered yet: ${left}.`, { left });
 }
 
 export function renewalUnfunded(addresses: readonly Hex[]): AppError {
@@ -105,10 +105,10 @@ function unfunded(addresses: readonly Hex[], consequence: Sentence, data: { read
   return new AppError(
     'CHAIN_INSUFFICIENT_FUNDS',
     {
-      what: say`Each pseudonym pays its own fee on this chain. These addresses need coins: ${addresses.join(', ')}.`,
+      what: say`Each of your accounts (pseudonyms) pays its own fee on this chain. These addresses need coins: ${addresses.join(', ')}.`,
       consequence,
       remedy:
-        'Ask the operator to send coins to each address, then repeat the step. Coins from one of your other pseudonyms would show that both are yours.',
+        'Ask the operator to send coins to each address, then repeat the step. If you sent the coins from another of your accounts, others could see that both accounts are yours.',
     },
     { data: { account: addresses[0] ?? null, accounts: addresses.join(' '), ...data } },
   );
@@ -116,7 +116,7 @@ function unfunded(addresses: readonly Hex[], consequence: Sentence, data: { read
 
 export function membershipRevoked(): AppError {
   return new AppError('REQUEST_ENROLMENT_REVOKED', {
-    what: 'The enrolment of this pseudonym was revoked.',
+    what: 'The registration of this account (pseudonym) in the network was revoked.',
     consequence: 'Nothing was sent.',
     remedy: "Ask the network's operator for the reason.",
   });

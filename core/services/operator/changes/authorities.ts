@@ -164,7 +164,7 @@ export async function wantedList(
   const next = nextList(members, added, remove.map(withoutJoiners));
   const isLocal = ({ url }: AuthorityCard) => loopbackHosts.includes(new URL(url).hostname);
   const local = next.find(isLocal);
-  if (local && ![...members, ...next].every(isLocal)) throw changeInvalid(say`Other machines cannot reach the authority at ${local.url}.`);
+  if (local && ![...members, ...next].every(isLocal)) throw changeInvalid(say`Other machines cannot reach the authority service at ${local.url}.`);
   if (name === undefined) return next;
   if (!authorityCard.shape.name.safeParse(name.trim()).success)
     throw changeInvalid(say`A name must have 1 to ${networkNameMax} visible characters.`);

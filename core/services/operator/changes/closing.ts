@@ -38,7 +38,7 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
       throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
         what: say`Members who have never fetched a token from your node: ${withoutToken.length}. With an older Vouchsafe, they could not trade until they update.`,
         consequence: 'The chain stays open.',
-        remedy: 'Ask them to update and to start Vouchsafe once. To close the chain anyway, add `--lock-out-older-members`.',
+        remedy: 'Ask these members to update Vouchsafe and to start it once. To close the chain to outsiders without waiting for these members, add `--lock-out-older-members`.',
       });
     return { isFree: true, intent: 'close', build: async (content) => ({ ...content, ...closingChange(network) }) };
   });
@@ -52,7 +52,7 @@ async function requireUpdatedNodes(network: Network): Promise<void> {
       .catch((error: unknown) => (isAppError(error) ? null : Promise.reject(error)));
     if (release === null || withoutTokens.test(release))
       throw notClosed(
-        say`The node of ${name} does not answer with Vouchsafe 0.4.0 or later, so it might stay open.`,
+        say`The node of ${name} does not answer with Vouchsafe 0.4.0 or later, so it might still let anybody read the chain.`,
         say`Ask that company to update and start its node. Then repeat this step.`,
       );
   }

@@ -58,7 +58,7 @@ export async function splitPkg(
 
 function explainWaiting(error: unknown): never {
   if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
-  const consequence = say`The contracts are ready, but the PKG still holds the whole secret.`;
+  const consequence = say`The split is not complete. The contracts are ready, but the key service (PKG) still holds the network's whole secret.`;
   const remedy = listed([error.sentences.remedy, say`After they approve, repeat the split to complete it.`], ' ');
   throw new AppError(error.code, { what: error.sentences.what, consequence, remedy }, { data: error.data });
 }
@@ -97,8 +97,8 @@ async function checkedPkgCard(home: string, network: Network, split: PkgSplit, s
   const card = { ...(await infoAt(await ownDestination(home), signal)).card, url: network.pkg.url };
   const next = await wantedList({ home, signal }, [card], split);
   const pkg = next.find(({ account }) => account === network.pkg.enrolmentAddress);
-  if (pkg === undefined) throw changeInvalid(say`The service at ${card.url} is not the PKG of this network.`);
-  if (next.length < 2) throw changeInvalid(say`A split needs at least one other company.`);
+  if (pkg === undefined) throw changeInvalid(say`The service at ${card.url} is not the key service (PKG) of this network.`);
+  if (next.length < 2) throw changeInvalid(say`To split the key service (PKG) among companies, name at least one other company.`);
   return pkg;
 }
 
@@ -135,8 +135,8 @@ async function untilPkgServes(network: Network, signal: AbortSignal | undefined)
   const served = async () => (await networkAt(network.pkg, network, late))?.network.authorities;
   if ((await poll(served, { everyMs: POLL_MS, forMs, signal })) !== undefined) return;
   throw new AppError('SPLIT_PKG_BEHIND', {
-    what: 'The PKG does not serve the new network file.',
-    consequence: 'The contracts are ready, but the PKG still holds the whole secret.',
-    remedy: 'Start or restart the PKG, then repeat the split.',
+    what: 'The key service (PKG) does not serve the new network file.',
+    consequence: "The split is not complete. The contracts are ready, but the key service (PKG) still holds the network's whole secret.",
+    remedy: 'Start or restart the key service (PKG), then repeat the split.',
   });
 }

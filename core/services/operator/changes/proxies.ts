@@ -72,7 +72,7 @@ export function nextProxies({ network }: SignedNetwork, change: ProxyChange): Pr
   const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
   if (staying.length > 32) refuseChange(say`A network must have 1 to 32 storage nodes.`);
-  if (threshold < 1) refuseChange(say`The threshold must be between 1 and the number of storage nodes.`);
+  if (threshold < 1) refuseChange(say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`);
   if (staying.length < storageQuorum(threshold))
     refuseChange(say`With the threshold ${threshold}, a network needs at least ${storageQuorum(threshold)} storage nodes.`);
   if (network.markets.length >= MARKETS_MAX) refuseChange(say`A network can have at most ${MARKETS_MAX} markets.`);

@@ -293,12 +293,12 @@ function checkPlan(plan: NetworkPlan): void {
   if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32))
     throw planInvalid(say`A network must have 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
-    throw planInvalid(say`The threshold must be between 1 and the number of storage nodes.`);
+    throw planInvalid(say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`);
   if (plan.proxies < storageQuorum(plan.threshold))
     throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
     throw planInvalid(
-      say`The validators, the PKG and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,
+      say`The validators, the key service (PKG) and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,
     );
   if (!plan.externalChain) {
     const few = plan.groups.length < groupsMin || plan.groups.some((members) => !(members >= groupMembersMin));

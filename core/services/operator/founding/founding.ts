@@ -77,7 +77,7 @@ export async function gatherFounders(plan: FoundingPlan, founding: Founding, por
     throw planInvalid(
       plan.reach === undefined
         ? say`The network needs a host name, because the authority of ${name} has one.`
-        : say`The authority of ${name} has no host name, so other machines cannot reach it.`,
+        : say`The authority service of ${name} has no host name, so other machines cannot reach it.`,
     );
   }
   const { card } = await createAuthorityHome({ ...plan, name: company, port: known?.listen.port ?? port });

@@ -154,7 +154,7 @@ export class Customers implements Feature<'customer.'> {
     if (openHome.pseudonyms.length === 0 || !(await hasRole(openHome, entityRoles.consumer)))
       throw shareError(
         'CUSTOMER_INVALID',
-        say`Only an enrolled buyer can invite customers.`,
+        say`To invite customers, you must be a member of the network with the buyer's role.`,
         say`Finish joining, or add the buyer's role.`,
       );
     const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(openHome, request.terms);

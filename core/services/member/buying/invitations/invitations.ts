@@ -292,7 +292,7 @@ async function refreshedView(invitation: Invitation): Promise<InvitationView> {
 function acceptedAlready({ record }: Invitation) {
   return shareError(
     'INVITATION_EXISTS',
-    say`You have asked for this data already, with another invitation or pseudonym: ${record.share.shareId}.`,
+    say`You have asked for this data already, with another invitation or account (pseudonym): ${record.share.shareId}.`,
     say`Leave that share first.`,
   );
 }

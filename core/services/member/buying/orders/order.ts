@@ -125,7 +125,7 @@ export class Order {
       return roomForOffers(open.length, hasPaid) > 0;
     });
     if (!hasRoom)
-      return say`The owner waits until you buy the open deliveries of a subscription. If its budget is used up, raise the budget or stop it.`;
+      return say`The owner makes you no new offer until you buy the open deliveries of a subscription. If that subscription's budget is used up, raise the budget or stop the subscription.`;
     return needsApproval(listing) ? awaitsApproval : say`The owner must be online.`;
   }
 
@@ -247,7 +247,7 @@ export class Order {
 
 const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
 export const awaitsApproval = say`The owner must approve you, and must be online.`;
-const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;
+const failedCheck = say`The data failed its check. The network's operators check it too, and decide whether you get the price back.`;
 /**
  * Returns the message for data that failed its check. For sealed data it does not mention the judges, because they cannot read such data.
  */

@@ -32,7 +32,7 @@ export async function deleteReceived(
   if (workState !== 'ended')
     throw new AppError('PURCHASE_NOT_ENDED', {
       what: 'This purchase has not ended yet.',
-      consequence: 'Nothing was deleted, because you need the data until then.',
+      consequence: 'Nothing was deleted, because you need the data until the purchase has ended.',
       remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
     });
 

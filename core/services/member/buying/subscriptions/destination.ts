@@ -88,7 +88,7 @@ export async function chooseDestination({ openHome }: MemberContext, content: Ta
   const keepDays = choice.keepDays === null ? undefined : (choice.keepDays ?? current?.keepDays);
   if (keepDays !== undefined && into === null)
     throw invalidDestination(
-      say`Without a table, this computer has the only copy of the deliveries.`,
+      say`Old deliveries can be deleted automatically only if they are also written to a table. Without a table, this computer has the only copy of the deliveries.`,
       say`Choose a folder or a bucket for the deliveries.`,
     );
 

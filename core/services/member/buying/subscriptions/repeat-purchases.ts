@@ -57,7 +57,7 @@ export async function requireNotBoughtBefore(openHome: OpenHome, record: Subscri
   if (latest === undefined) return;
   throw cannotBuy(
     'PERIODS_BOUGHT_BEFORE',
-    say`You have bought ${repeated.length} of these periods before, on another computer, with another pseudonym or before a restore.`,
+    say`You have bought ${repeated.length} of these periods before, on another computer, with another account (pseudonym) or before a restore.`,
     say`Subscribe from ${new Date(periodRange(cadence, latest).toMs)} or later, or choose to pay for them again.`,
   );
 }

@@ -142,7 +142,7 @@ function requireUnsold(source: StoredSource, series: string): void {
     });
   if (source.uses.some(({ sold }) => sold === undefined))
     throw new AppError('SERIES_IN_USE', {
-      what: 'A feed of this source has not run since the update, and may use this series.',
+      what: 'A feed of this source may use this series. Vouchsafe cannot tell yet, because that feed has not run since Vouchsafe was updated.',
       consequence: 'Nothing was changed.',
       remedy: 'Start the app or "vouchsafe run", and try again.',
     });

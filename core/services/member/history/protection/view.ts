@@ -101,11 +101,11 @@ function limitsOfNetwork(facts: TradeFacts): Sentence[] {
 
 function describeReaders({ network, market, version, sealedBy }: TradeFacts): Sentence {
   if (sealedBy === 'home')
-    return say`The seal keeps the operator out only if each partner was confirmed by its code, and not just by name.`;
+    return say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
   if (sealedBy === 'chain') return say`The offer says that the data is sealed, but no record of your own confirms that here.`;
   const { names, needed } = judgesOf(network);
   const isSole = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
   return isSole
-    ? say`The operator could read this data, because it runs the authority that issues the keys.`
+    ? say`The operator could read this data, because it runs the service that issues the keys.`
     : say`${needed} of the ${names.length} authorities together could read this data.`;
 }

@@ -62,8 +62,8 @@ export async function reserveDelegate(openHome: OpenHome, wanted: NewDelegate): 
   const number = ((await delegatesIn(documents)).at(-1)?.number ?? -1) + 1;
   if (number > (enrolled.at(-1)?.record.number ?? -1) + DELEGATE_GAP)
     throw new AppError('DELEGATES_UNSTARTED', {
-      what: say`The last ${DELEGATE_GAP} delegates of this home were never enrolled.`,
-      consequence: 'No delegate was added, because a restore from the recovery phrase would not find it.',
+      what: say`The last ${DELEGATE_GAP} delegates of this home are unfinished: they were never registered in the network.`,
+      consequence: 'No delegate was added, because after so many unfinished delegates, a restore from your recovery phrase would not find the new one.',
       remedy: 'Finish creating one of them first.',
     });
 
@@ -89,9 +89,9 @@ async function funderFor(openHome: OpenHome, { coins, pseudonymIndex }: NewDeleg
   const funder = candidates[held.indexOf(best)];
   if (funder === undefined)
     throw new AppError('IDENTITY_NOT_ENROLLED', {
-      what: 'A delegate needs an enrolled pseudonym of yours that pays for it.',
+      what: 'To create a delegate, you need a registered account (pseudonym) from which the delegate gets its coins.',
       consequence: 'No delegate was added.',
-      remedy: 'Wait until your application is approved, and enrol a pseudonym.',
+      remedy: 'Wait until your membership application is approved. Then register (enrol) an account.',
     });
   if (best < coins) throw insufficientFunds(funder.address, coins, best);
   return funder;
@@ -103,7 +103,7 @@ function insufficientFunds(account: Hex, needed: bigint, held: bigint): AppError
   return new AppError(
     'CHAIN_INSUFFICIENT_FUNDS',
     {
-      what: say`This needs ${wanted} coins, but your pseudonym ${account} has ${had}.`,
+      what: say`This needs ${wanted} coins, but your account (pseudonym) ${account} has ${had}.`,
       consequence: 'No coins were sent.',
       remedy: 'Choose a smaller amount, or ask the operator to send coins to that address.',
     },

@@ -160,8 +160,8 @@ async function isRevoked({ chain }: OpenHome, { address }: Holder): Promise<bool
 
 function holderUnusable(): AppError {
   return new AppError('IDENTITY_NOT_LIVE', {
-    what: 'This pseudonym or delegate is not enrolled, or has been revoked.',
+    what: 'This account (pseudonym) or delegate is not registered in the network, or has been revoked.',
     consequence: 'Nothing was changed.',
-    remedy: 'Choose an enrolled pseudonym or a working delegate of this home.',
+    remedy: 'Choose a registered account or a working delegate of this home.',
   });
 }

@@ -79,7 +79,7 @@ function notTrusted(home: string): AppError {
     'RUN_NOT_TRUSTED',
     {
       what: say`The process at the socket of ${home} cannot prove that it has opened this home.`,
-      consequence: 'It was told nothing, and nothing was changed.',
+      consequence: 'Your command was not sent to that process, and nothing was changed.',
       remedy: 'Stop that process, and start `vouchsafe run` again with this version of Vouchsafe.',
     },
     { data: { home } },

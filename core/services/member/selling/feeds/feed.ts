@@ -281,7 +281,7 @@ export class Feed {
     host.notify('notice', {
       about: { kind: 'feed', id: name, side: 'owner' },
       title: say`Check how long the restored feed "${name}" keeps its periods`,
-      body: say`The backup says ${keepDays} days. Older periods are deleted from ${new Date(untilMs)}, unless you change the feed.`,
+      body: say`According to the backup, the feed keeps its periods for ${keepDays} days. Vouchsafe starts to delete older periods on ${new Date(untilMs)}, unless you change this setting of the feed.`,
     });
   }
 

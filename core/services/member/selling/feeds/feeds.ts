@@ -207,7 +207,7 @@ export class OpenFeeds implements Feature<Operation> {
     if (owner === undefined)
       throw invalidChoice(
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
-        say`Finish joining the network, or choose another pseudonym.`,
+        say`Finish joining the network, or choose another account (pseudonym).`,
       );
 
     const plan = await this.plan(choice, isSealed);

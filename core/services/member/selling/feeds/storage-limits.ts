@@ -78,7 +78,7 @@ function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
   const full = limits.flatMap((each, index) => (typeof each !== 'string' && each.freeListings === 0 ? index + 1 : []));
   if (full.length <= spare) return [];
   return [
-    say`These storage nodes have no room for another listing of this pseudonym: ${full.join(', ')}. Buyers may not find the feed. Use another pseudonym, or tell the operator of the network.`,
+    say`These storage nodes have no room for another listing of this account (pseudonym): ${full.join(', ')}. Buyers may not find the feed. Use another account, or tell the operator of the network.`,
   ];
 }
 

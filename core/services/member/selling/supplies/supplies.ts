@@ -216,8 +216,8 @@ export class Supplies implements Feature<'supply.'> {
       if (pseudonymIndex !== wanted)
         throw shareError(
           'SUPPLY_INVALID',
-          say`You accepted this invitation with your pseudonym ${wanted}, but this delegate gets its coins from a different pseudonym.`,
-          say`Create a delegate that gets its coins from the pseudonym with which you accepted.`,
+          say`You accepted this invitation with your account (pseudonym) ${wanted}, but this delegate gets its coins from a different account.`,
+          say`Create a delegate that gets its coins from the account (pseudonym) with which you accepted.`,
         );
       await supply.save({ signerIndex: pseudonymIndex });
     });
